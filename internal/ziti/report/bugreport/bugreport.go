@@ -1,5 +1,5 @@
-// Package bugreport writes the report on an open bug that a maintainer of OpenZiti would want, as Markdown. The prose
-// comes from the catalogue; the diagram and all figures come from runs.
+// Package bugreport writes the report on a documented bug that a maintainer of OpenZiti would want, as Markdown. The
+// prose comes from the catalogue; the diagram and all figures come from runs.
 package bugreport
 
 import (
@@ -39,6 +39,10 @@ func Markdown(ctx context.Context, bug *catalogue.OpenBug, budget Budget) (text 
 			return "", err
 		}
 	}
+	if bug.IsFixed() {
+		r.paragraph("**Fixed in " + bug.FixedIn() + ": do not report this to OpenZiti.** What follows describes " +
+			"the versions before the fix.")
+	}
 	r.paragraph(bug.Symptom)
 	if bug.Deliberate != "" {
 		r.paragraph("**This is a deliberate design with a cost, and no mistake.** " + bug.Deliberate)
@@ -52,6 +56,9 @@ func Markdown(ctx context.Context, bug *catalogue.OpenBug, budget Budget) (text 
 		return "", err
 	}
 	r.list("Related issues and commits", bug.Upstream)
+	for _, part := range bug.Parts() {
+		r.part(part)
+	}
 	return r.finish(), nil
 }
 
@@ -87,6 +94,13 @@ func (r *report) finish() string {
 	r.paragraph(fmt.Sprintf("Written by `gyre report %s`; names of the form S01 are other entries of Gyre's catalogue. "+
 		"%s A language model has read the source and written this text.", r.bug.Name, method))
 	return strings.TrimSuffix(r.String(), "\n")
+}
+
+// part describes a bug that was split off this one.
+func (r *report) part(bug *catalogue.OpenBug) {
+	r.paragraph("## Split off as " + bug.Name + ": " + bug.Title)
+	r.paragraph(bug.Symptom + " `gyre report " + bug.Name + "` has the details.")
+	r.paragraph("- **Versions:** " + versions(bug))
 }
 
 func (r *report) summary() {
@@ -132,11 +146,13 @@ func versions(bug *catalogue.OpenBug) string {
 		}
 	}
 	if parts == nil {
-		return "the commits that are linked below. Older versions were not checked."
+		return strings.TrimSpace("the commits that are linked below. Older versions were not checked. " + bug.Versions)
 	}
-	read := facts.Read("ziti")
-	return strings.TrimSpace(fmt.Sprintf("%s. Still in %s, as of %s. %s", strings.Join(parts, "; "), read.Newest, read.Day,
-		bug.Versions))
+	status := "Fixed in " + bug.FixedIn()
+	if read := facts.Read("ziti"); bug.IsOpen() {
+		status = "Still in " + read.Newest + ", as of " + read.Day
+	}
+	return strings.TrimSpace(fmt.Sprintf("%s. %s. %s", strings.Join(parts, "; "), status, bug.Versions))
 }
 
 func (r *report) source() {
@@ -195,16 +211,24 @@ func (r *report) fix(ctx context.Context, budget Budget) error {
 	if text == "" {
 		return nil
 	}
-	r.paragraph("## Proposed fix")
+	if r.bug.IsFixed() {
+		r.paragraph("## OpenZiti's fix")
+	} else {
+		r.paragraph("## Proposed fix")
+	}
 	r.paragraph(text)
 	if r.bug.Drawback != "" {
 		r.paragraph("**Limits:** " + r.bug.Drawback)
 	}
-	if !isModelled {
-		r.paragraph("The fix has not been tested.")
+	switch {
+	case !isModelled:
+		r.paragraph("Gyre has not tested the fix.")
 		return nil
+	case r.bug.IsFixed():
+		r.paragraph(fmt.Sprintf("In the model, `--without %s` applies it to a version that lacks it.", r.bug.FixName()))
+	default:
+		r.paragraph(fmt.Sprintf("The fix was tested in the model only, where `--without %s` applies it.", r.bug.FixName()))
 	}
-	r.paragraph(fmt.Sprintf("The fix was tested in the model only, where `--without %s` applies it.", r.bug.FixName()))
 	if r.run != nil {
 		r.effect()
 	}
@@ -216,7 +240,7 @@ func (r *report) fix(ctx context.Context, budget Budget) error {
 // effect adds a table that compares the scenario's runs without and with the fix.
 func (r *report) effect() {
 	buggy, fixed, shows := r.run.Buggy, r.run.Fixed, r.bug.Shows
-	table := "| in the scenario | today | with the fix |\n|---|--:|--:|\n"
+	table := "| in the scenario | " + r.columns()[0] + " | with the fix |\n|---|--:|--:|\n"
 	if compare.CostNamed(shows) == nil { // Demonstrate has checked both verdicts.
 		table += fmt.Sprintf("| Gyre's check `%s` | violated | holds |\n", shows)
 	}

@@ -13,6 +13,7 @@ import (
 	"gyre/internal/testkit/longtest"
 	"gyre/internal/ziti/study/catalogue"
 	"gyre/internal/ziti/study/ranking"
+	"gyre/model"
 )
 
 // reportOn returns a report without the searches.
@@ -28,9 +29,9 @@ func searchedReportOn(t *testing.T, name string, budget Budget) string {
 }
 
 // These are a full report, one with only the lines and preconditions, one without a demonstration, a withdrawn one,
-// and one from the real code.
+// one from the real code, and a fixed one.
 func TestReportsMatchGoldenFiles(t *testing.T) {
-	for _, name := range []string{"S15", "S43", "S10", "S39", "raft-log"} {
+	for _, name := range []string{"S15", "S43", "S10", "S39", "raft-log", "S46"} {
 		golden.CheckFile(t, "testdata/"+name+".golden", reportOn(t, name))
 	}
 }
@@ -54,7 +55,7 @@ func TestTheBugsThatMatterMostHaveFullReports(t *testing.T) {
 // removes outages, or that a real cluster has shown, gets a row of its own.
 func table(manualDelete bool) string {
 	bugs := slices.DeleteFunc(slices.Clone(catalogue.OpenBugs().Bugs), func(b *catalogue.OpenBug) bool {
-		return b.ManualDelete != manualDelete || b.Withdrawn != "" || b.Deliberate != "" || b.RealCode
+		return b.ManualDelete != manualDelete || !b.IsOpen() || b.Deliberate != "" || b.RealCode
 	})
 	outages := func(b *catalogue.OpenBug) ranking.Effect {
 		e, _ := storedRanking().Of(b.Name)
@@ -106,6 +107,34 @@ func designs() (text string) {
 	return text
 }
 
+// fixedBugs returns the table of the bugs that OpenZiti has fixed.
+func fixedBugs() string {
+	text := "| bug | what went wrong | fixed in |\n|---|---|---|\n"
+	for _, b := range catalogue.OpenBugs().Bugs {
+		if b.IsFixed() {
+			name := b.Name
+			if b.Formerly != nil {
+				name += ", from " + strings.Join(b.Formerly, ", ")
+			}
+			text += fmt.Sprintf("| %s | %s | %s |\n", name, b.Title, strings.ReplaceAll(b.FixedIn(), "v", ""))
+		}
+	}
+	return text
+}
+
+func TestReportOnAFixedBugComparesTheLastReleaseThatHasIt(t *testing.T) {
+	text := searchedReportOn(t, "S46", Budget{Seeds: 1})
+	expectPatterns(t, text, `\*\*Fixed in v2\.0\.9, v2\.1\.0-pre3: do not report`, `-a 2\.1\.0-pre2.`,
+		`-a ziti-2\.1\.0,ziti-2\.1\.0-S46,`+model.Newest().Name, `violate .reachable. \| [1-5] \| 0 \| 0 \|`)
+	for _, wrong := range []string{"Still in", "Proposed", "today", "Generated scenarios"} {
+		check.Equal(t, "the report has "+wrong, strings.Contains(text, wrong), false)
+	}
+}
+
+func TestReportOnASplitBugHasBothParts(t *testing.T) {
+	expectPatterns(t, reportOn(t, "S10"), `^# An ER/T`, `(?s)## Split off as S64: .*Fixed in v2\.0\.7`)
+}
+
 func TestReportSaysWhetherTheBehaviourIsDeliberate(t *testing.T) {
 	for name, want := range map[string]bool{"S29": true, "S49": true, "S10": false} {
 		check.Equal(t, name, strings.Contains(reportOn(t, name), "deliberate design with a cost"), want)
@@ -118,7 +147,7 @@ func TestIndexAgreesWithTheCatalogue(t *testing.T) {
 	check.Must(t, err)
 	const opening, closing = "<!-- index -->\n", "<!-- /index -->\n"
 	parts := strings.Split(string(data), opening)
-	indexes := []string{firstFixes(), table(false), table(true), designs()}
+	indexes := []string{firstFixes(), table(false), table(true), designs(), fixedBugs()}
 	if len(parts)-1 != len(indexes) {
 		t.Fatalf("the page has %d indexes, want %d", len(parts)-1, len(indexes))
 	}
@@ -130,8 +159,8 @@ func TestIndexAgreesWithTheCatalogue(t *testing.T) {
 	golden.CheckFile(t, path, page)
 
 	for _, bug := range catalogue.OpenBugs().Bugs {
-		if isOpen := bug.Withdrawn == ""; strings.Contains(page, bug.Name) != isOpen {
-			t.Errorf("%s: the page has to name the open bugs, and no withdrawn one", bug.Name)
+		if strings.Contains(page, bug.Name) != (bug.Withdrawn == "") {
+			t.Errorf("%s: the page has to name the open and the fixed bugs, and no withdrawn one", bug.Name)
 		}
 	}
 }
@@ -158,7 +187,7 @@ func TestReportSaysWhichSeedsAndOrdersItHasTried(t *testing.T) {
 	text := searchedReportOn(t, "S33", budget)
 	expectPatterns(t, text, "the seeds 1 to 5 ", `violate .reachable. \| 5 \| 0 \| 0 \|`,
 		`\| today \| reachable is violated with no switch`,
-		`\| with the fix \| reachable is violated with a crash.* -a ziti-2.1.0-S33 --order \w+`,
+		`\| with the fix \| reachable is violated with a crash.* -a `+model.Newest().Name+`-S33 --order \w+`,
 		`fixes \| incomplete: (the default schedule passes|all schedules with at most 1 switch pass)`)
 	check.Equal(t, "it doubts the search", strings.Contains(text, "does not show that the fix works"), false)
 	check.Equal(t, "the report a second time", searchedReportOn(t, "S33", budget), text)

@@ -37,7 +37,23 @@ type subject struct {
 	algorithms []model.Algorithm // as in columns
 }
 
-var columns = []string{"today", "with the fix", "with all of Gyre's fixes"}
+// columns returns the titles of the algorithms that a report compares.
+func (r *report) columns() []string {
+	if r.bug.IsFixed() {
+		return []string{"before the fix", "with the fix", "in the newest release"}
+	}
+	return []string{"today", "with the fix", "with all of Gyre's fixes"}
+}
+
+// lastReleaseWithout returns the newest release in which a fix is still to be made.
+func lastReleaseWithout(fix model.Switches) (last model.Algorithm) {
+	for _, a := range model.Algorithms() {
+		if a.Release.HasFixSwitches() && a.Fixes().Intersect(fix).Empty() {
+			last = a
+		}
+	}
+	return last
+}
 
 // evidence adds a section for each search of the bug's fix.
 func (r *report) evidence(ctx context.Context, budget Budget) error {
@@ -45,11 +61,15 @@ func (r *report) evidence(ctx context.Context, budget Budget) error {
 	if err != nil {
 		return err
 	}
-	withFix, err := model.Newest().WithSwitches(fix)
+	buggy, best := lastReleaseWithout(fix), model.Fixed()
+	if r.bug.IsFixed() {
+		best = model.Newest()
+	}
+	withFix, err := buggy.WithSwitches(fix)
 	if err != nil {
 		return err
 	}
-	s := subject{report: r, algorithms: []model.Algorithm{model.Newest(), withFix, model.Fixed()}}
+	s := subject{report: r, algorithms: []model.Algorithm{buggy, withFix, best}}
 	if s.plan, err = r.bug.Plan(); err != nil {
 		return err
 	}
@@ -104,7 +124,7 @@ func (s subject) seeds(ctx context.Context, budget uint64) error {
 	s.paragraph("### Other seeds")
 	last, result := next.Seed-1, "No run violates a check."
 	if len(failures) > 0 {
-		result = "No run violates a check that has no row.\n\n| runs that | " + strings.Join(columns, " | ") +
+		result = "No run violates a check that has no row.\n\n| runs that | " + strings.Join(s.columns(), " | ") +
 			" |\n|---|--:|--:|--:|\n"
 	}
 	for _, check := range slices.Sorted(maps.Keys(failures)) {
@@ -142,10 +162,10 @@ func (s subject) orders(ctx context.Context, budget uint64) error {
 		if result.Order != nil && len(result.Order.Switches) > 0 {
 			text += fmt.Sprintf(" (`gyre run %s -a %s --order %s`)", s.bug.Scenario, s.algorithms[i].Name, result.Order)
 		}
-		table += fmt.Sprintf("| %s | %s |\n", columns[i], text)
+		table += fmt.Sprintf("| %s | %s |\n", s.columns()[i], text)
 		window = fmt.Sprintf("from %s to %s", display.Time(result.From), display.Time(result.Until))
 		if i == 0 && result.Failure == nil {
-			caveat = "Today's code violates nothing within that bound either, so this does not show that the fix works."
+			caveat = "Without the fix, nothing is violated within that bound either, so this does not show that the fix works."
 		}
 		i++
 	}
@@ -189,7 +209,8 @@ func (s subject) rise(r compare.Rise) {
 	if r.Example.New.Cut {
 		amount = "at least " + amount
 	}
-	command := fmt.Sprintf("gyre compare FILE --without %s --seed %s", s.bug.FixName(), r.Example.Case.Seed)
+	command := fmt.Sprintf("gyre compare FILE -a %s --without %s --seed %s", s.algorithms[0].Name, s.bug.FixName(),
+		r.Example.Case.Seed)
 	s.paragraph(fmt.Sprintf("**The fix raises the %s from %s to %s** in the scenario below. This cost rises with %d "+
 		"of %d further seeds, and falls with %d. The figures are those of the median rise, which `%s` shows with all "+
 		"other costs.", title, r.Cost.Format(r.Old), amount, r.Worse, r.Runs, r.Better, command))

@@ -26,7 +26,7 @@ var storedRanking = sync.OnceValue(func() *ranking.Ranking {
 func (r *report) outages() {
 	all := storedRanking()
 	e, ok := all.Of(r.bug.FixName())
-	if !ok {
+	if !ok || r.bug.IsFixed() {
 		return
 	}
 	cost := ""

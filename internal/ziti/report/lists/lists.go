@@ -29,6 +29,7 @@ type Item struct {
 	*bugItem
 
 	issues   []string    // further names by which it can be selected, as in ziti#1936
+	formerly []string    // of a bug: the numbers that it was split off, by which it can be selected too
 	subjects []string    // of a directive: the kinds of scenario that have it, by which it can be selected too
 	versions facts.Range // the versions that it stands for, if it is a range of them
 	isHelp   bool        // it is text to read, and so is wrapped even in a pipe
@@ -48,7 +49,7 @@ func All() []List {
 		{"versions", "versions of OpenZiti, and the algorithm that stands for each", listVersions},
 		{"properties", "properties that are checked", Properties},
 		{"bugs", "bugs of the catalogue: which releases can have each, and what shows it", listBugs},
-		{"suspects", "weaknesses of the newest OpenZiti, with their versions, fixes and scenarios", listSuspects},
+		{"suspects", "open and lately fixed bugs of OpenZiti, with their versions, fixes and scenarios", listSuspects},
 		{"clients", "faults of SDKs and tunnelers, and the versions that have and fix them", listClientBugs},
 		{"reports", "reported faults of OpenZiti and its SDKs: what people saw, and the scenario for it", listReports},
 		{"faults", "every line that a scenario can have: what there is, what happens to it, what is expected",

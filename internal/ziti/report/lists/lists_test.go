@@ -36,6 +36,18 @@ func TestEveryListHasNamedItems(t *testing.T) {
 	}
 }
 
+func TestNumberOfASplitBugSelectsBothParts(t *testing.T) {
+	list, _ := Containing("S11")
+	items, err := list.Select([]string{"s11"})
+	if err != nil || len(items) != 2 || items[0].Name != "S11" || items[1].Name != "S64" {
+		t.Fatalf("got %v, %v, want S11 and S64", items, err)
+	}
+	if open, fixed := items[0].Text, items[1].Text; !strings.Contains(open, "Not fixed") ||
+		!strings.Contains(fixed, "Fixed in v2.0.7") || !strings.Contains(fixed, "-a 2.1.0-pre2") {
+		t.Errorf("want an open part and a fixed one, got:\n%s\n%s", open, fixed)
+	}
+}
+
 func TestBugSaysWhatShowsIt(t *testing.T) {
 	for want, bug := range map[string]model.BugInfo{
 		"; a cure: why":             {Cure: true, Reason: "why"},

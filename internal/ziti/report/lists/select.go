@@ -52,13 +52,13 @@ func (l List) unknownName(name string, items []Item) error {
 	return cli.Usage("gyre list %s has no %q%s", l.Name, name, cli.Near(name, names, "all: gyre list "+l.Name))
 }
 
-// matching returns the items that a name stands for, whatever its case: those with that name, issue or subject, and the
-// range of versions that contains it.
+// matching returns the items that a name stands for, whatever its case: those with that name, former name, issue or
+// subject, and the range of versions that contains it.
 func matching(items []Item, name string) (found []Item) {
 	isName := func(s string) bool { return strings.EqualFold(s, name) }
 	for _, item := range items {
 		if isName(item.Name) || slices.ContainsFunc(item.issues, isName) || item.containsVersion(name) ||
-			slices.ContainsFunc(item.subjects, isName) {
+			slices.ContainsFunc(item.subjects, isName) || slices.ContainsFunc(item.formerly, isName) {
 			found = append(found, item)
 		}
 	}

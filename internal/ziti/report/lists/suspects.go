@@ -10,7 +10,7 @@ import (
 	"gyre/model"
 )
 
-// listSuspects lists the open bugs of OpenZiti's newest code.
+// listSuspects lists the bugs of OpenZiti's newest code, and those that it has fixed since they were documented.
 func listSuspects() []Item {
 	fixes := map[string]string{}
 	for _, c := range model.SuspectCures() {
@@ -19,7 +19,14 @@ func listSuspects() []Item {
 	var items []Item
 	for _, bug := range catalogue.OpenBugs().Bugs {
 		item := describeSuspect(bug)
-		if fix := fixes[bug.Name]; fix != "" {
+		item.formerly = bug.Formerly
+		if bug.Formerly != nil {
+			item.Text += "; formerly part of " + strings.Join(bug.Formerly, " and ")
+		}
+		switch fix := fixes[bug.Name]; {
+		case fix != "" && bug.IsFixed():
+			item.Text += "; OpenZiti's fix, which --without " + bug.Name + " gives to an older version: " + fix
+		case fix != "":
 			item.Text += "; the fix, which --without " + bug.Name + " tries: " + fix
 		}
 		item.Text += "; see it: " + bug.Command() + "; more: gyre report " + bug.Name
@@ -28,7 +35,7 @@ func listSuspects() []Item {
 	return items
 }
 
-// describeSuspect returns the item of an open bug with what goes wrong, its issue and its versions.
+// describeSuspect returns the item of a bug with what goes wrong, its issue and its versions.
 func describeSuspect(bug *catalogue.OpenBug) Item {
 	what := cmp.Or(attribution.Named(bug.Name).Title, strings.ToLower(bug.Title[:1])+bug.Title[1:])
 	if bug.Withdrawn != "" {

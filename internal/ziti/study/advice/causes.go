@@ -19,7 +19,8 @@ func describe(names []string, inferred string) (list []Diagnosis) {
 	return list
 }
 
-// fixOf returns Gyre's own fix for an open bug, and for a bug that OpenZiti has fixed the advice on upgrades.
+// fixOf returns the fix of a bug that has a fix switch, which is Gyre's or OpenZiti's, and for any other the advice on
+// upgrades.
 func fixOf(bug Diagnosis, upgrade *Upgrade) string {
 	for _, row := range model.SwitchTable(model.SuspectFix) {
 		if row.Name != bug.Name {
@@ -28,6 +29,9 @@ func fixOf(bug Diagnosis, upgrade *Upgrade) string {
 		flags := "--without " + bug.Name
 		if bug.Inferred != "" { // The failing version does not have the switch.
 			flags = "-a " + model.BugInfo{Releases: row.Releases}.SwitchedIn() + " " + flags
+		}
+		if fixed := facts.Of(bug.Name).Fixed; model.Newest().Fixes().Has(row.Switch) && len(fixed) > 0 {
+			return row.What + " (fixed in " + strings.Join(fixed, " and ") + "; " + flags + " tries that fix alone)"
 		}
 		return row.What + " (Gyre's proposal; " + flags + " tries it)"
 	}

@@ -1,5 +1,5 @@
 // Package catalogue describes and demonstrates OpenZiti's bugs: those of its history, which model.Catalogue lists, and
-// the open ones in open.yaml. It runs the scenario of each bug twice: with an algorithm that has the bug, and with one
+// the recent ones in open.yaml. It runs the scenario of each bug twice: with an algorithm that has the bug, and with one
 // that does not.
 package catalogue
 

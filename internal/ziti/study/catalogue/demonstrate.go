@@ -3,22 +3,17 @@ package catalogue
 import (
 	"fmt"
 	"slices"
-	"strings"
 
 	"gyre/checker/gauge"
 	"gyre/checker/verdict"
 	"gyre/internal/ziti/campaign/compare"
-	"gyre/internal/zitibase/facts"
 	"gyre/model"
 	"gyre/scenarios/plan"
 	"gyre/scenarios/play"
 	"gyre/sim"
 )
 
-// NewestVersion returns the version of OpenZiti in which open bugs are demonstrated.
-func NewestVersion() string { return strings.TrimPrefix(facts.Read("ziti").Newest, "v") }
-
-// A Demonstration is the scenario of an open bug, run in the newest version without the bug's fix and with it.
+// A Demonstration is the scenario of a bug, run in the last version that has it, without the bug's fix and with it.
 type Demonstration struct {
 	Bug          *OpenBug
 	Buggy, Fixed *play.Outcome
@@ -38,10 +33,10 @@ func Demonstrate(bug *OpenBug) (*Demonstration, error) {
 		return nil, err
 	}
 	d := &Demonstration{Bug: bug}
-	if d.Buggy, err = runNewest(p, model.Switches{}); err != nil {
+	if d.Buggy, err = d.run(p, model.Switches{}); err != nil {
 		return nil, err
 	}
-	if d.Fixed, err = runNewest(p, fix); err != nil {
+	if d.Fixed, err = d.run(p, fix); err != nil {
 		return nil, err
 	}
 	if err := d.check(fix); err != nil {
@@ -61,7 +56,7 @@ func (d *Demonstration) measureStarts(p *plan.Plan, fix model.Switches) error {
 	start.Steps, start.SettleAt, start.Settle = start.Steps[:first], p.Steps[first].At-sim.Time(sim.Second), sim.Second
 	d.starts = map[*play.Outcome]*gauge.Reading{}
 	for run, fixes := range map[*play.Outcome]model.Switches{d.Buggy: {}, d.Fixed: fix} {
-		o, err := runNewest(start, fixes)
+		o, err := d.run(start, fixes)
 		if err != nil {
 			return err
 		}
@@ -82,13 +77,14 @@ func (d *Demonstration) Cost(cost *compare.Cost, run *play.Outcome) uint64 {
 	return amount
 }
 
-func runNewest(p *plan.Plan, fixes model.Switches) (*play.Outcome, error) {
-	newest, _, _ := model.ForVersion(NewestVersion())
-	a, err := newest.WithSwitches(newest.Switches().Union(fixes))
+func (d *Demonstration) run(p *plan.Plan, fixes model.Switches) (*play.Outcome, error) {
+	version := d.Bug.LastVersion()
+	released, _, _ := model.ForVersion(version)
+	a, err := released.Variant(fixes)
 	if err != nil {
 		return nil, err
 	}
-	return runToEnd(p, play.Options{Algorithm: a, Set: model.SettingsOf(NewestVersion()), Measure: true, Lean: true})
+	return runToEnd(p, play.Options{Algorithm: a, Set: model.SettingsOf(version), Measure: true, Lean: true})
 }
 
 // check verifies that the bug does its harm, and that the harm goes away because the fix acts.

@@ -5,6 +5,7 @@ import (
 	_ "embed" // for open.yaml
 	"fmt"
 	"regexp"
+	"slices"
 	"strconv"
 	"strings"
 	"sync"
@@ -12,13 +13,21 @@ import (
 	"go.yaml.in/yaml/v3"
 
 	"gyre/internal/ziti/campaign/compare"
+	"gyre/internal/zitibase/facts"
 	"gyre/scenarios"
 	"gyre/scenarios/plan"
 )
 
-// An OpenBug is a bug that the newest version of OpenZiti still has. Its texts are Markdown for OpenZiti's maintainers.
+// An OpenBug is a bug that the newest version of OpenZiti had when it was documented. It keeps its entry once it is
+// fixed, because older versions have it. Its texts are Markdown for OpenZiti's maintainers.
 type OpenBug struct {
-	Name          string
+	Name string
+	// Formerly has the numbers that stood for this bug before it got its own. They still do: see Covers.
+	Formerly []string
+	// FixedAfter is set if OpenZiti has fixed the bug. It is a commit of ziti that has the bug, and that Source cites. The
+	// first of Facts has the versions with the fix.
+	FixedAfter string `yaml:"fixed-after"`
+
 	Title         string
 	Symptom       string // what a user sees
 	Deliberate    string // the purpose, if this is a design with a cost and no mistake
@@ -49,7 +58,7 @@ type OpenBug struct {
 	// Unconfirmed is set if that trial has not shown the bug.
 	Unconfirmed bool
 
-	Fix      string // in OpenZiti's terms; the model's table of switches has a line for every fix
+	Fix      string // in OpenZiti's terms, and its own once it has one; the model's table of switches has a line too
 	Drawback string
 	Upstream []string // what OpenZiti's issues, commits and comments say; empty if nobody has looked
 
@@ -74,6 +83,48 @@ func (l Lines) Permalink() string {
 // FixName returns the name of the switch that removes the bug.
 func (b *OpenBug) FixName() string { return cmp.Or(b.FixedBy, b.Name) }
 
+// IsOpen reports whether the newest version of OpenZiti has the bug.
+func (b *OpenBug) IsOpen() bool { return b.Withdrawn == "" && !b.IsFixed() }
+
+// IsFixed reports whether OpenZiti has fixed the bug.
+func (b *OpenBug) IsFixed() bool { return b.FixedAfter != "" }
+
+// FixedIn returns the first version with the fix in each release line, as in "v2.0.9, v2.1.0-pre3".
+func (b *OpenBug) FixedIn() string {
+	if !b.IsFixed() {
+		return ""
+	}
+	return strings.Join(facts.Of(b.Facts[0].ID).Fixed, ", ")
+}
+
+// LastVersion returns the newest version of OpenZiti that has the bug, in which it is demonstrated.
+func (b *OpenBug) LastVersion() string {
+	if b.IsFixed() {
+		if ranges := facts.Of(b.Facts[0].ID).Ranges; ranges != nil {
+			return strings.TrimPrefix(ranges[len(ranges)-1].Last, "v")
+		}
+	}
+	return strings.TrimPrefix(facts.Read("ziti").Newest, "v")
+}
+
+// Parts returns the bugs that were split off this one.
+func (b *OpenBug) Parts() (parts []*OpenBug) {
+	for _, other := range OpenBugs().Bugs {
+		if slices.Contains(other.Formerly, b.Name) {
+			parts = append(parts, other)
+		}
+	}
+	return parts
+}
+
+// Covers reports whether a number stands for the bug with a name: it is that name, or the bug was split off it. So what a
+// user has said about S11 holds for S64 too, but not the other way round.
+func Covers(number, name string) bool {
+	return number == name || slices.ContainsFunc(OpenBugs().Bugs, func(b *OpenBug) bool {
+		return b.Name == name && slices.Contains(b.Formerly, number)
+	})
+}
+
 // Plan returns the bug's scenario.
 func (b *OpenBug) Plan() (*plan.Plan, error) {
 	text, ok := scenarios.AtPath(b.Scenario)
@@ -89,9 +140,9 @@ func (b *OpenBug) Command() string {
 		return "gyre run " + b.Scenario + " --code CHECKOUT"
 	}
 	if b.TraceLines != "" {
-		return "gyre trace " + b.Scenario + " -a " + NewestVersion() + " --grep " + b.TraceLines
+		return "gyre trace " + b.Scenario + " -a " + b.LastVersion() + " --grep " + b.TraceLines
 	}
-	command := "gyre run " + b.Scenario + " -a " + NewestVersion()
+	command := "gyre run " + b.Scenario + " -a " + b.LastVersion()
 	if compare.CostNamed(b.Shows) != nil { // The verdict is the same with and without the fix.
 		command += " --measure"
 	}
@@ -109,7 +160,7 @@ type Open struct {
 //go:embed open.yaml
 var openYAML string
 
-// OpenBugs returns the catalogue of open bugs, which the caller must not change.
+// OpenBugs returns the catalogue, including its fixed and withdrawn entries, which the caller must not change.
 var OpenBugs = sync.OnceValue(func() *Open {
 	open, err := parseOpen(openYAML)
 	if err != nil {
@@ -128,6 +179,9 @@ func parseOpen(text string) (*Open, error) {
 		return nil, err
 	}
 	for _, bug := range open.Bugs {
+		if bug.IsFixed() && bug.Facts == nil {
+			return nil, fmt.Errorf("%s is fixed, and needs facts that say in which versions", bug.Name)
+		}
 		for i := range bug.Source {
 			l := &bug.Source[i]
 			m := linesSyntax.FindStringSubmatch(l.At)
@@ -135,6 +189,9 @@ func parseOpen(text string) (*Open, error) {
 				return nil, fmt.Errorf("%s: %q is not of the form repository/path:first-last", bug.Name, l.At)
 			}
 			l.Repository, l.Commit, l.Path = m[1], open.Commits[m[1]], m[2]
+			if bug.IsFixed() && l.Repository == "ziti" {
+				l.Commit = bug.FixedAfter
+			}
 			l.First, _ = strconv.Atoi(m[3]) // An overflow fails the check of the range.
 			l.Last, _ = strconv.Atoi(m[4])
 			const commitLength, maxLines = 40, 50
@@ -149,18 +206,22 @@ func parseOpen(text string) (*Open, error) {
 	return &open, nil
 }
 
-// FindOpenBug returns the open bug with a name. Case does not matter, and S3 means S03.
+// FindOpenBug returns the entry with a name, or else the one that formerly had it. Case does not matter, and S3 means
+// S03.
 func FindOpenBug(name string) (*OpenBug, error) {
 	if len(name) == len("S3") {
 		name = name[:1] + "0" + name[1:]
 	}
-	for _, bug := range OpenBugs().Bugs {
-		if strings.EqualFold(bug.Name, name) {
-			return bug, nil
-		}
+	bugs := OpenBugs().Bugs
+	isName := func(s string) bool { return strings.EqualFold(s, name) }
+	if i := slices.IndexFunc(bugs, func(b *OpenBug) bool { return isName(b.Name) }); i >= 0 {
+		return bugs[i], nil
+	}
+	if i := slices.IndexFunc(bugs, func(b *OpenBug) bool { return slices.ContainsFunc(b.Formerly, isName) }); i >= 0 {
+		return bugs[i], nil
 	}
 	for _, harmless := range OpenBugs().Harmless {
-		if strings.EqualFold(harmless, name) {
+		if isName(harmless) {
 			return nil, fmt.Errorf("there is nothing to report: %s has done no harm in scenarios/suspects/scenes/%[1]s.txt",
 				harmless)
 		}

@@ -1,14 +1,15 @@
-# The bugs that the newest version of OpenZiti still has. OpenBug in open.go explains the fields, and gyre report S33
-# renders an entry. The texts are for OpenZiti's maintainers, and use their terms: an ER/T is a router that hosts services
-# itself. Read every line that you link to, and every issue that you cite.
+# The documented bugs of recent versions of OpenZiti: those that the newest still has, and those that it has fixed since they
+# were documented. OpenBug in open.go explains the fields, and gyre report S33 renders an entry. The texts are for OpenZiti's
+# maintainers, and use their terms: an ER/T is a router that hosts services itself. Read every line that you link to, and
+# every issue that you cite.
 
 commits:
-  ziti: 804f55abb3694c4fc1fd46a685df3a7775ee2414
-  sdk-golang: 9abff670f3cc2f5a7496c387579680c590827b9a
+  ziti: 7df383d29a3cc9dec6a4ad44cac4587fec883e58
+  sdk-golang: 670ae263f53d6404fdcaa276cc2a62340036a03a
   ziti-sdk-c: abc980ea56abf74ac8491a41fd386ac91b2acdde
   channel: bee0793d7dfad4a4d16978890e1a26d75cff3194
 
-harmless: [S07, S08, S13, S17, S20, S21, S22, S23, S25, S26, S28]
+harmless: [S07, S13, S17, S20, S21, S22, S23, S25, S26, S28]
 
 bugs:
   - name: S01
@@ -22,12 +23,12 @@ bugs:
         The iteration over the router's map of controllers begins with the old leader. With three controllers the chance
         is one in eight, or six in eight if the router connected to the leader first.
     source:
-      - at: ziti/router/env/ctrls.go:689-702
+      - at: ziti/router/env/ctrls.go:805-818
         what: >-
           `GetModelUpdateCtrlChannel` takes the first entry of the map without a check. If that is the leader, no more
           responsive controller can replace it.
       - &scan
-        at: ziti/router/xgress_edge_tunnel/hosted.go:475-493
+        at: ziti/router/xgress_edge_tunnel/hosted.go:487-505
         what: >-
           `scanForRetries` runs once a minute, and retries only what was last attempted more than two minutes ago.
     facts: [{id: S01}]
@@ -41,6 +42,7 @@ bugs:
     fix: If the leader is disconnected or unresponsive, choose a controller as if there were no leader.
 
   - name: S02
+    fixed-after: &pre2 804f55abb3694c4fc1fd46a685df3a7775ee2414
     title: A late announcement of a leader makes a router follow the wrong leader
     symptom: >-
       A router does not re-establish its terminators when the true leader goes, so one that was deleted by hand stays away.
@@ -55,9 +57,12 @@ bugs:
         what: "`UpdateClusterLeader` copies that index, which is zero."
       - at: ziti/router/handler_ctrl/update_cluster_leader.go:41-47
         what: While the stored index is zero, the router accepts every such message, however old.
+    facts: [{id: S02}]
     scenario: scenarios/suspects/S02-late-word.txt
     shows: no-missing
-    fixed-by: S03
+    fix: >-
+      Both kinds of announcement carry the raft term, and a router believes the highest (`acceptLeaderClaim`). An announcement
+      of an older controller has no term, and still counts when it arrives.
 
   - name: S03
     title: An ER/T never recreates a terminator that was deleted through the API
@@ -74,9 +79,9 @@ bugs:
         what: The API deletes the terminator like any other entity.
       - at: ziti/controller/network/router_messaging.go:76-76
         what: "`RouterMessaging` listens for created terminators only, so the router is not told."
-      - at: ziti/controller/network/network.go:411-425
+      - at: ziti/controller/network/network.go:467-481
         what: Validation starts from the controller's own terminators, and so never finds one that is missing there.
-      - at: ziti/router/xgress_edge_tunnel/hosted.go:659-673
+      - at: ziti/router/xgress_edge_tunnel/hosted.go:712-726
         what: "`NotifyOfCtrlChange` re-establishes terminators only after the connection to the leader was lost."
     facts: [{id: S03}]
     versions: In the versions between, the terminator stays away too, but any reconnect of the router brings it back.
@@ -87,7 +92,7 @@ bugs:
     fix: >-
       Controllers tell the router of a delete that it has not asked for, and the router creates the terminator again. They
       keep the notice in their database until then, because the router may be away and the controller may restart. This also
-      removes the outages of S02, S04, S12, S16, S32 and S42, in which a re-establishment fails to repair such a delete.
+      removes the outages of S04, S12, S16 and S42, in which a re-establishment fails to repair such a delete.
     drawback: >-
       It needs a new control message and stored state. An operator can then no longer take a terminator out of service by
       deleting it, so whether this is a bug is a question of design.
@@ -107,7 +112,7 @@ bugs:
     source:
       - at: ziti/router/xgress_edge_tunnel/dialer.go:35-42
         what: "`IsTerminatorValid` marks the terminator as established because a controller has asked about it."
-      - at: ziti/router/xgress_edge_tunnel/hosted.go:648-655
+      - at: ziti/router/xgress_edge_tunnel/hosted.go:701-708
         what: After ten seconds, the router sends creates only for terminators that are still establishing.
     scenario: scenarios/suspects/S04-asked-is-not-told.txt
     shows: no-missing
@@ -123,7 +128,7 @@ bugs:
       - The leader dies after the router has connected and before the router has answered its validation, about a second.
       - The dead leader had created the terminators, and stays away.
     source:
-      - at: ziti/controller/network/network.go:407-425
+      - at: ziti/controller/network/network.go:463-481
         what: A controller queues the validation of a router's terminators when that router connects, and only in memory.
       - at: ziti/controller/network/router_messaging.go:312-329
         what: >-
@@ -131,7 +136,7 @@ bugs:
           again when it becomes the leader.
       - at: ziti/router/xgress_edge_tunnel/dialer.go:35-37
         what: The router answers only once its tunneler has started, which widens the window.
-      - at: ziti/controller/network/routesender.go:163-170
+      - at: ziti/controller/network/routesender.go:169-177
         what: A dial that the router rejects deletes the stale terminator, which limits the harm.
     facts: [{id: S05}]
     scenario: scenarios/suspects/S05-forgotten-validation.txt
@@ -157,11 +162,11 @@ bugs:
     source:
       - at: ziti/tunnel/intercept/hosting.go:171-173
         what: The key of the cache is the service's id, a dot, and the terminator's index.
-      - at: ziti/common/router_data_model.go:1980-1984
+      - at: ziti/common/router_data_model.go:2035-2039
         what: >-
           When the data model is saved, an entry is kept only if its whole key is the id of a service. No key is, so every
           entry is dropped.
-      - at: ziti/router/xgress_edge_tunnel/fabric.go:150-152
+      - at: ziti/router/xgress_edge_tunnel/fabric.go:181-183
         what: After the restart, `HostService` finds no cached id and uses a random one.
     facts: [{id: S06}]
     scenario: scenarios/suspects/S06-unsaved-ids.txt
@@ -198,16 +203,16 @@ bugs:
         A router that starts with many services is the
         likeliest to hit that window. A create during an upgrade, while the cluster is read-only, takes the same path.
     source:
-      - at: ziti/controller/raft/raft.go:574-589
+      - at: ziti/controller/raft/raft.go:554-569
         what: >-
           Only `ErrNotLeader` and `ErrEnqueueTimeout` become retriable errors. `ErrLeadershipTransferInProgress` and
           `ErrLeadershipLost` pass through unchanged.
-      - at: ziti/controller/raft/raft.go:357-364
+      - at: ziti/controller/raft/raft.go:462-469
         what: When a follower forwards the write, only a timeout becomes retriable. `channel closed` passes through too.
-      - at: ziti/controller/handler_edge_ctrl/create_tunnel_terminator_v2.go:151-158
+      - at: ziti/controller/handler_edge_ctrl/create_tunnel_terminator_v2.go:153-160
         what: The handler answers such an error as an internal error, not as busy.
       - &refused
-        at: ziti/router/xgress_edge_tunnel/hosted.go:587-603
+        at: ziti/router/xgress_edge_tunnel/hosted.go:640-656
         what: The router does not requeue a create after any answer other than success or busy.
       - *scan
     facts: [{id: S09}]
@@ -230,18 +235,19 @@ bugs:
         `ClusterHasNoLeader` only; this is the remainder.
 
   - name: S10
-    title: A create that is answered busy is repeated without a pause
-    symptom: While a cluster has no leader, a router repeats its creates as fast as the answers come back.
+    title: An ER/T repeats a create that is answered busy without a pause
+    symptom: While a cluster has no leader, an ER/T repeats its creates as fast as the answers come back.
     preconditions:
-      - A router has a terminator to create, and its controller has no leader or is rate limited.
+      - An ER/T has a terminator to create, and its controller has no leader or is rate limited.
     source:
-      - at: ziti/router/xgress_edge_tunnel/hosted.go:578-585
+      - at: ziti/router/xgress_edge_tunnel/hosted.go:631-638
         what: A busy answer shrinks the limiter's window, which bounds concurrency but not the rate, and requeues at once.
     scenario: scenarios/stories/leaderless-minute.txt
     not-shown: The model has no fix to compare with.
+    fix: Pause before the next attempt, as `scheduleRetryBackoff` does for the terminators of SDKs.
 
   - name: S11
-    title: A refused terminator removal is retried without a pause, which floods the controllers during an upgrade
+    title: An ER/T retries a refused terminator removal without a pause, which floods the controllers during an upgrade
     symptom: >-
       While controllers of two versions are in the cluster, a router that has terminators to remove sends thousands of
       requests and logs `remove terminator failed` for each terminator in each of them. In the model, many routers that do so
@@ -249,19 +255,17 @@ bugs:
       and creates wait behind the removals.
     preconditions:
       - A cluster that refuses writes. Every rolling upgrade has such a time.
-      - A router has terminators to remove then, because a service was edited or taken away, or a hosting program has ended.
+      - An ER/T has terminators to remove then, because a service was edited or taken away.
     source:
-      - at: ziti/controller/raft/raft.go:326-328
+      - at: ziti/controller/raft/raft.go:427-429
         what: With mixed versions, `Dispatch` fails at once.
-      - at: ziti/router/xgress_edge_tunnel/hosted.go:301-313
-        what: The ER/T requeues every terminator of the failed batch. The error is no rate limit, so nothing backs off.
-      - at: ziti/router/xgress_edge_tunnel/hosted.go:447-453
+      - at: ziti/router/xgress_edge_tunnel/hosted.go:308-323
+        what: The ER/T requeues every terminator of the failed batch. The error is no rate limit or timeout, so nothing backs off.
+      - at: ziti/router/xgress_edge_tunnel/hosted.go:457-463
         what: Requeueing puts the terminator straight back into the delete set.
       - at: ziti/router/xgress_edge_tunnel/hosted.go:149-155
         what: The same turn of the loop sends that set again.
-      - at: ziti/router/xgress_edge/hosted.go:257-268
-        what: The registry for SDKs does the same.
-    facts: [{id: S11, of: ER/T}, {id: S11-programs, of: SDK hosting}]
+    facts: [{id: S11}]
     scenario: scenarios/suspects/S11-delete-storm.txt
     shows: no-storm
     steps: Take a hundred services from an ER/T, and upgrade one controller.
@@ -275,13 +279,8 @@ bugs:
     upstream:
       - ziti#4156 reports the storm for SDK terminators under rate limiting. Its description names neither the ER/T nor upgrades.
       - >-
-        The unmerged branch `fix-sdk-terminator-congestion-collapse` (a16d722e2bef88f63d9d6f3c9ad1336b6510b0f8) adds a
-        backoff, but leaves `router/xgress_edge_tunnel` unchanged. Gyre runs it as `ziti-next`: when ten programs end during
-        an upgrade, it sends 130 removals instead of 45,000 (`gyre run sdk-upgrade --measure`). `--bug backoff` gives the
-        ER/T the same pause.
-      - >-
-        In the model, that branch loses removals when a leader dies (`gyre run scenarios/next-release/lost-removal.txt`), and
-        a new leader may skip one (`gyre run scenarios/next-release/hasty-leader.txt`).
+        Its fix, commit 444999bc5b03521078a657462b8ba1eb54c768c5, adds a backoff to `router/xgress_edge` only (S64).
+        `--bug backoff` gives the ER/T a similar pause.
 
   - name: S12
     title: A follower confirms a create from its own stale row after the write has failed
@@ -291,23 +290,26 @@ bugs:
       - The router re-establishes it through a follower that has not applied the delete, and the forwarded write fails.
     manual-delete: true
     source:
-      - at: ziti/controller/handler_edge_ctrl/create_tunnel_terminator_v2.go:143-150
+      - at: ziti/controller/handler_edge_ctrl/create_tunnel_terminator_v2.go:145-152
         what: After any error, the handler reads its own database, and reports success if the terminator is there.
+    versions: The handler for SDKs did the same until the fix of S32.
     scenario: scenarios/suspects/S12-stale-yes.txt
     shows: no-missing
 
   - name: S14
-    title: A create that finds no controller waits for the next full minute
+    title: A create of an ER/T that finds no controller waits for the next full minute
     symptom: A router is connected again, and its terminators come up to a minute later.
     preconditions:
       - A router has no controller at the moment of a create.
     source:
-      - at: ziti/router/xgress_edge_tunnel/hosted.go:223-228
+      - at: ziti/router/xgress_edge_tunnel/hosted.go:226-231
         what: A create that cannot be sent is requeued, but no timer is set.
       - at: ziti/router/xgress_edge_tunnel/hosted.go:122-135
         what: The loop then sleeps until an unrelated event or its one-minute ticker.
     facts: [{id: S09}]
-    versions: The scenario depends on the two seconds that a create waits since v2.1.0-pre2.
+    versions: >-
+      The scenario depends on the two seconds that a create waits since v2.1.0-pre2. The registry for SDKs had the same gap until
+      the fix of S64, which wakes it every second.
     scenario: scenarios/suspects/S14-no-wake-up.txt
     shows: missing-ms
     steps: Restart an ER/T that hosts many services, and kill the leader two seconds later.
@@ -324,9 +326,10 @@ bugs:
       - A control channel breaks, or its controller dies, between a create and its answer.
     source:
       - &unanswered
-        at: ziti/router/xgress_edge_tunnel/hosted.go:546-553
-        what: A create is handed to the channel with `TrySend`. Nothing waits for the answer, or remembers the channel.
-      - at: ziti/router/xgress_edge_tunnel/hosted.go:637-646
+        at: ziti/router/xgress_edge_tunnel/hosted.go:569-583
+        what: >-
+          A create is handed to the channel with `TrySend`. Nothing waits for the answer, or reacts to the loss of that channel.
+      - at: ziti/router/xgress_edge_tunnel/hosted.go:690-699
         what: >-
           When a leader is back, `HandleReestablish` collects only terminators that are established. One whose create was
           lost is still establishing, and is skipped.
@@ -359,11 +362,11 @@ bugs:
       - An operator has deleted a terminator.
     manual-delete: true
     source:
-      - at: ziti/router/env/ctrls.go:407-412
-        what: "`Add` fires `ControllerAdded` from the bind handler, before `UnderlayAdded`."
-      - at: ziti/common/ctrlchan/channel.go:309-322
+      - at: ziti/router/env/ctrls.go:484-489
+        what: "The bind handler calls `Add`, which fires `ControllerAdded`, before `UnderlayAdded`."
+      - at: ziti/common/ctrlchan/channel.go:313-349
         what: The channel counts as connected only after `UnderlayAdded`.
-      - at: ziti/router/xgress_edge_tunnel/hosted.go:659-673
+      - at: ziti/router/xgress_edge_tunnel/hosted.go:712-726
         what: A listener that runs in between finds no leader connected, and ignores the event.
     scenario: scenarios/suspects/S16-unseen-leader.txt
     shows: no-missing
@@ -374,7 +377,7 @@ bugs:
     preconditions:
       - An operator edits the default hosting cost of a router's identity.
     source:
-      - at: ziti/router/xgress_edge_tunnel/tunneler.go:157-164
+      - at: ziti/router/xgress_edge_tunnel/tunneler.go:169-175
         what: An updated identity removes every service and adds it again.
       - &settle
         at: ziti/router/xgress_edge_tunnel/hosted.go:196-203
@@ -394,7 +397,7 @@ bugs:
     preconditions:
       - A router hears of a new service from one controller, and sends the create to another that has not applied it yet.
     source:
-      - at: ziti/controller/handler_edge_ctrl/common_tunnel.go:186-196
+      - at: ziti/controller/handler_edge_ctrl/common_tunnel.go:207-217
         what: A controller looks the service up in its own database, and answers that it is invalid.
       - *refused
     scenario: scenarios/suspects/S19-ahead-of-its-controller.txt
@@ -411,11 +414,11 @@ bugs:
         or a container is copied with its keys. This is a misconfiguration. Between the takeovers, the controllers also log
         the error `router already connected and churn threshold not met`.
     source:
-      - at: ziti/controller/handler_ctrl/connect.go:91-93
+      - at: ziti/controller/handler_ctrl/connect.go:100-102
         what: A connection is protected by its age alone, one minute by default, however healthy it is.
-      - at: ziti/controller/handler_ctrl/connect.go:127-135
+      - at: ziti/controller/handler_ctrl/connect.go:136-144
         what: After that, the other process may displace it.
-      - at: ziti/controller/network/network.go:407-425
+      - at: ziti/controller/network/network.go:463-481
         what: The controller asks the newcomer about all terminators of the identity.
       - at: ziti/controller/network/router_messaging.go:558-570
         what: It deletes those that the newcomer does not know. The first process reconnects, and creates them again.
@@ -438,6 +441,7 @@ bugs:
       - A search of the issues found no report of the effect on terminators.
 
   - name: S27
+    fixed-after: *pre2
     title: A repeated create leaks the rate limiter slot of its earlier attempt
     symptom: After lost answers, a router can send fewer creates at a time, for up to a minute.
     preconditions:
@@ -445,10 +449,14 @@ bugs:
     source:
       - at: ziti/router/xgress_edge_tunnel/fabric.go:332-336
         what: The new attempt overwrites the control of the earlier one, which stays taken until it expires.
+    facts: [{id: S27}]
     scenario: scenarios/suspects/scenes/S27.txt
     not-shown: No scenario is known in which this alone does harm.
+    fix: >-
+      Both registries report the earlier attempt to the limiter as congestion, which frees its slot. They do the same for a
+      create that succeeds only after 30 seconds, and for a removal that times out.
     upstream:
-      - ziti#4155 and its pull request ziti#4158 resolve a superseded attempt's control. A review takes the ER/T as out of scope.
+      - The fix of ziti#4155 began with SDKs. Commit d895239272ddd8a77ba70a52fc457bfb98e53765 extended it to the ER/T.
 
   - name: S29
     title: After every loss of the leader, a router repeats the creates that no controller validates
@@ -459,25 +467,26 @@ bugs:
     preconditions:
       - A router's connection to the leader breaks repeatedly.
     source:
-      - at: ziti/router/xgress_edge_tunnel/hosted.go:637-655
+      - at: ziti/router/xgress_edge_tunnel/hosted.go:690-708
         what: Every terminator that no controller validates within ten seconds is created again.
       - at: ziti/router/xgress_edge_tunnel/dialer.go:35-42
         what: A validation marks its terminator as established, which spares it.
-      - at: ziti/controller/handler_edge_ctrl/create_tunnel_terminator_v2.go:118-124
-        what: Only the leader answers for an existing terminator without a write.
+      - at: ziti/controller/handler_edge_ctrl/create_tunnel_terminator_v2.go:199-207
+        what: Only a leader that has caught up answers for an existing terminator without a write.
     scenario: scenarios/suspects/S29-flapping-leader.txt
     not-shown: The model has no fix to compare with.
 
   - name: S30
-    title: Removals that found no controller sleep on after it is back
+    title: Removals of an ER/T that found no controller sleep on after it is back
     symptom: Terminators of services that were taken away stay for up to a minute after the router has reconnected.
     preconditions:
       - A router has terminators to remove while it has no controller.
     source:
-      - at: ziti/router/env/ctrls.go:725-738
+      - at: ziti/router/env/ctrls.go:841-854
         what: "`AnyValidCtrlChannel` polls with a delay that doubles up to a minute, and no reconnect wakes it."
-      - at: ziti/router/xgress_edge_tunnel/hosted.go:355-361
+      - at: ziti/router/xgress_edge_tunnel/hosted.go:365-371
         what: A batch of removals waits there.
+    versions: The registry for SDKs did the same until the fix of S66.
     scenario: scenarios/suspects/S30-sleeping-deletes.txt
     shows: orphan-ms
 
@@ -489,7 +498,7 @@ bugs:
     source:
       - at: ziti/tunnel/intercept/svcpoll.go:161-166
         what: A changed service is removed and added again.
-      - at: ziti/router/xgress_edge_tunnel/fabric.go:267-276
+      - at: ziti/router/xgress_edge_tunnel/fabric.go:366-375
         what: Closing the terminator forgets its id, and queues its removal.
       - *settle
     facts: [{id: S31}]
@@ -503,6 +512,7 @@ bugs:
       - ziti#4194 added the two seconds as a stopgap for ziti#4193.
 
   - name: S32
+    fixed-after: *pre2
     title: A follower confirms an SDK's terminator from its own stale row
     symptom: A program believes that it hosts, while the controllers have deleted its terminator.
     preconditions:
@@ -514,8 +524,13 @@ bugs:
         what: Any controller that finds the terminator in its own database answers without a write.
       - at: ziti/controller/handler_edge_ctrl/create_tunnel_terminator_v2.go:118-119
         what: The handler for the ER/T does that only on the leader.
+    facts: [{id: S32}]
     scenario: scenarios/suspects/S32-a-followers-word.txt
     shows: no-missing
+    fix: >-
+      Unless it is a leader that has caught up, the controller writes an update before it confirms (`applyToExisting`). If the
+      terminator is gone, the update fails.
+    drawback: The router treats that failure like any other, so the terminator comes back only with its next scan (S09).
 
   - name: S33
     title: An ER/T hosts a service two to three minutes late if its edge router policies come after the bind policy
@@ -560,7 +575,7 @@ bugs:
       - A router sends a create while its control channel has lost its connection, but is still registered.
       - That channel is closed before it reconnects, which discards its queue.
     source:
-      - at: ziti/router/env/ctrls.go:689-702
+      - at: ziti/router/env/ctrls.go:805-818
         what: "`GetModelUpdateCtrlChannel` returns a channel even if none is connected."
       - *unanswered
       - *scan
@@ -594,6 +609,7 @@ bugs:
         what: The leader sends its full, older state to a router whose index is ahead of its own.
     scenario: scenarios/suspects/S35-older-policies.txt
     shows: session-reads
+    fix: Do not reset a router while the leader's own log has entries up to the router's index that it has not applied.
 
   - name: S36
     title: A router that starts without its terminator ids has its terminators deleted before their replacements exist
@@ -605,7 +621,7 @@ bugs:
         An ER/T starts without its saved data model, as a container without a volume does. Until S06 is fixed, every restart
         is such a start.
     source:
-      - at: ziti/router/xgress_edge_tunnel/fabric.go:150-152
+      - at: ziti/router/xgress_edge_tunnel/fabric.go:181-183
         what: Without a cached id, a terminator gets a random one.
       - at: ziti/router/xgress_edge_tunnel/dialer.go:35-42
         what: The router denies the old id as soon as its tunneler has started.
@@ -628,7 +644,8 @@ bugs:
       a queued delete if the router confirms that terminator after all, asks again if the delete has to wait, and tells the
       router of each delete.
     drawback: >-
-      A router has to save the ids that it has denied, and forgets at a restart which requests it has sent. If a paused or
+      A router cannot tell its first start from one without its disk, so the first creates of every start are conditional.
+      It has to save the ids that it has denied, and forgets at a restart which requests it has sent. If a paused or
       lagging controller carries one out late, clients can still see the terminator replaced, or miss it until the router
       has created it again. Only a generation in each request, as the reference has, rules that out.
     upstream:
@@ -636,14 +653,14 @@ bugs:
       - ziti#4194 added the two seconds as a stopgap for ziti#4193.
 
   - name: S37
-    title: A removal whose answer takes longer than the request timeout is repeated for ever
+    title: An ER/T repeats a removal for ever if its answer takes longer than the request timeout
     symptom: A router keeps asking to remove a terminator that is long gone.
     preconditions:
       - Every round trip of a removal takes longer than the router's request timeout. The scenario lowers that to a second.
     source:
-      - at: ziti/router/xgress_edge_tunnel/hosted.go:361-364
+      - at: ziti/router/xgress_edge_tunnel/hosted.go:371-374
         what: The router waits for the answer only until the timeout.
-      - at: ziti/router/xgress_edge_tunnel/hosted.go:301-313
+      - at: ziti/router/xgress_edge_tunnel/hosted.go:308-323
         what: It then requeues the removal, with the same timeout.
     scenario: scenarios/suspects/S37-late-answer.txt
     shows: no-stuck
@@ -651,7 +668,7 @@ bugs:
       Let the answer to a removal count even if it comes after the timeout. Let the leader drop a repeated removal while
       the first is still in its log, since the copies would keep a slow leader behind.
     upstream:
-      - ziti#4156 proposes an asynchronous removal, for SDK terminators.
+      - The fix of ziti#4156 has made removals asynchronous, but only those of SDK terminators (S66).
 
   - name: S38
     title: A router's rate limiter stays narrow long after the controllers were busy
@@ -686,9 +703,9 @@ bugs:
     source:
       - at: ziti/controller/internal/routes/session_api_model.go:159-170
         what: The addresses of a session's routers come from this controller's own state of each router.
-      - at: ziti/controller/sync_strats/sync_instant.go:334-336
+      - at: ziti/controller/sync_strats/sync_instant.go:322-324
         what: That state exists only for routers that are connected to it.
-      - at: sdk-golang/ziti/ziti.go:2919-2925
+      - at: sdk-golang/ziti/ziti.go:2969-2975
         what: The SDK dials only the addresses in its session.
     scenario: scenarios/suspects/S40-unlisted-router.txt
     shows: no-missing
@@ -699,25 +716,33 @@ bugs:
     preconditions:
       - A program hosts with sdk-golang, and its router has no controller.
     source:
-      - at: ziti/router/xgress_edge/listener.go:1313-1322
+      - at: ziti/router/xgress_edge/listener.go:1345-1352
         what: The router refuses the bind at once.
-      - at: sdk-golang/ziti/ziti.go:3087-3102
+      - at: sdk-golang/ziti/ziti.go:3137-3152
         what: The SDK reacts to a failed listen by calling `makeMoreListeners` right away.
     scenario: scenarios/suspects/S41-bind-storm.txt
     shows: no-storm
 
   - name: S42
-    title: A new leader that lags confirms a terminator that is gone
+    title: A leader whose database is out of date confirms a terminator that is gone
     symptom: A router believes in a terminator that the controllers have deleted, and never creates it again.
     preconditions:
       - An operator deletes a terminator.
-      - A controller that has not applied the delete becomes the leader, and still lags when the router asks eleven seconds later.
+      - >-
+        The router asks for it again at a leader that has passed its barrier, but has not applied the delete. That leader has
+        been deposed and does not know it yet, or it applies its log late.
     manual-delete: true
     source:
-      - at: ziti/controller/handler_edge_ctrl/create_tunnel_terminator_v2.go:118-124
-        what: The leader answers from its own database, without waiting until it has applied its log.
+      - at: ziti/controller/raft/raft.go:317-326
+        what: "`IsLeaderAndCaughtUp` vouches only for what was committed when the term began."
+      - at: ziti/controller/handler_edge_ctrl/create_tunnel_terminator_v2.go:199-207
+        what: Such a leader answers an ER/T from its own database.
+      - at: ziti/controller/handler_edge_ctrl/create_terminator_v2.go:224-235
+        what: It does the same for the terminator of an SDK whose values are unchanged.
     scenario: scenarios/suspects/S42-leader-behind.txt
     shows: linearizable
+    upstream:
+      - The comments at both places accept the window of a change of leader.
 
   - name: S43
     title: Nobody validates the terminators of a router that is connected only to followers
@@ -737,7 +762,7 @@ bugs:
       - A program hosts with sdk-golang and loses bind access for a moment.
       - The application does not call `Listen` again when its listener is closed. Tunnelers do.
     source:
-      - at: sdk-golang/ziti/ziti.go:2955-2964
+      - at: sdk-golang/ziti/ziti.go:3005-3014
         what: The SDK deliberately closes the listener when access is lost, and leaves the rest to the application.
     scenario: scenarios/suspects/S44-ended-listener.txt
     shows: no-missing
@@ -749,14 +774,15 @@ bugs:
       - The leader applies so slowly that a follower's writes occupy all its 64 workers, and further ones wait.
       - The terminator is deleted while repeats of its create are still queued.
     source:
-      - at: ziti/controller/raft/raft.go:356-363
+      - at: ziti/controller/raft/raft.go:461-468
         what: A follower gives up after five seconds and answers busy, so the router repeats the create.
-      - at: ziti/controller/handler_peer_ctrl/command.go:136-149
+      - at: ziti/controller/handler_peer_ctrl/command.go:137-150
         what: The leader applies every queued write, however long it has waited.
     scenario: scenarios/suspects/S45-late-copies.txt
     shows: linearizable
 
   - name: S46
+    fixed-after: *pre2
     title: A router ignores the leader after a restarted follower has sent a higher index
     symptom: >-
       A router knows no leader, and sends its creates to any controller. If that one is behind, a new service has no
@@ -769,8 +795,12 @@ bugs:
         what: After a restart, the list of members carries the last applied index, not that of the last change of members.
       - at: ziti/router/handler_ctrl/update_ctrl_addresses.go:110-113
         what: The router believes a leader only if its index is at least the highest that the router has seen.
+    facts: [{id: S46}]
     scenario: scenarios/suspects/S46-ignored-leader.txt
     shows: reachable
+    fix: >-
+      Only a leader's list sets the index that a router compares with (`applyLeaderList`), and the raft term decides who leads.
+      A list that a controller has loaded from its database has no index.
 
   - name: S47
     title: A program keeps asking a controller that was removed from the cluster
@@ -778,7 +808,7 @@ bugs:
     preconditions:
       - The program's controller is removed from the cluster, and keeps running.
     source:
-      - at: ziti/controller/raft/member.go:176-191
+      - at: ziti/controller/raft/member.go:315-330
         what: A removal changes only raft's configuration, so the removed controller goes on serving its old database.
       - at: ziti-sdk-c/library/ziti_ctrl.c:168-190
         what: The SDK turns to another controller only when a request gets no response.
@@ -793,7 +823,7 @@ bugs:
     preconditions:
       - A program has a legacy session in a cluster, and the controller that issued it is removed.
     source:
-      - at: ziti/router/state/token.go:168-171
+      - at: ziti/router/state/token.go:169-172
         what: The create for a legacy session goes only to its issuer.
     scenario: scenarios/suspects/S48-removed-issuer.txt
 
@@ -829,26 +859,26 @@ bugs:
     preconditions:
       - A router inspects a program's bind, and the program answers nothing for ten minutes while its connection stays open.
     source:
-      - at: ziti/router/xgress_edge/hosted.go:668-679
+      - at: ziti/router/xgress_edge/hosted.go:915-926
         what: The router removes the terminator, but closes neither the bind nor the connection.
     scenario: scenarios/suspects/S51-silent-removal.txt
     shows: no-missing
 
   - name: S52
     title: A router keeps sending its creates to a controller that is cut off from the leader
-    symptom: A router repeats a create without a pause, and hosts nothing, although another controller would forward it.
+    symptom: A router keeps repeating a create, and hosts nothing, although another controller would forward it.
     preconditions:
       - A partition separates both a router and its most responsive controller from the leader.
       - The router is also connected to a follower that reaches the leader.
     source:
-      - at: ziti/router/env/ctrls.go:689-702
+      - at: ziti/router/env/ctrls.go:805-818
         what: Without the leader, the router chooses by heartbeats alone, which a controller without a leader answers too.
-      - at: ziti/controller/handler_edge_ctrl/create_tunnel_terminator_v2.go:151-156
+      - at: ziti/controller/handler_edge_ctrl/create_tunnel_terminator_v2.go:153-158
         what: That controller answers that it is busy.
-      - at: ziti/router/xgress_edge_tunnel/hosted.go:578-585
+      - at: ziti/router/xgress_edge_tunnel/hosted.go:631-638
         what: The router queues the create again at once, and chooses the same controller.
-      - at: ziti/router/xgress_edge/hosted.go:897-904
-        what: It does the same for the terminators of programs.
+      - at: ziti/router/xgress_edge/hosted.go:1222-1230
+        what: For the terminator of a program it pauses for up to 30 seconds, and then chooses the same controller too.
     scenario: scenarios/suspects/S52-cut-off-controller.txt
     shows: reachable
 
@@ -863,7 +893,7 @@ bugs:
         Meanwhile the program's router repeats a create that has been written, as after a reconnect or when the answer was
         lost.
     source:
-      - at: ziti/router/xgress_edge/hosted.go:926-936
+      - at: ziti/router/xgress_edge/hosted.go:1252-1262
         what: After the refusal, the router closes the terminator with `notifyCtrl` false, as if it had never been created.
     scenario: scenarios/suspects/S53-refused-confirmation.txt
     shows: no-orphan
@@ -879,6 +909,10 @@ bugs:
         what: The controller decides from its own database, whether or not it has a leader.
       - at: ziti-sdk-c/library/ziti_ctrl.c:168-190
         what: The SDK turns to another controller only when a request gets no response.
+    fix: >-
+      A controller that lags or has no leader answers that it is busy. A follower gives that answer to an SDK too, if the SDK can
+      turn to the leader.
+    drawback: The request of an SDK has to name the controllers that it knows, which the model takes from the scenario.
     scenario: scenarios/suspects/S54-stale-refusal.txt
     shows: reachable
 
@@ -891,11 +925,11 @@ bugs:
       - Several identities host one service through the same router, which has OpenZiti 2.0 or later.
       - One of them loses its bind policy. Its kind of login does not matter.
     source:
-      - at: ziti/router/xgress_edge/listener.go:1345-1352
+      - at: ziti/router/xgress_edge/listener.go:1373-1380
         what: Only the check of access needs an OIDC login. `checkForStateListener` watches the policies of every bind.
-      - at: ziti/router/xgress_edge/listener.go:662-673
+      - at: ziti/router/xgress_edge/listener.go:698-709
         what: "`handleBindAccessLost` belongs to one connection, but closes all that `getTerminatorsForService` returns."
-      - at: ziti/router/xgress_edge/hosted.go:1058-1066
+      - at: ziti/router/xgress_edge/hosted.go:1389-1397
         what: That function compares only the service. `getTerminatorsForConn`, below it, has the missing comparison.
     scenario: scenarios/suspects/S55-revoked-neighbour.txt
     shows: no-missing
@@ -909,10 +943,10 @@ bugs:
       - The leader needs seconds for each entry, and has a few entries to apply.
       - A router sends its creates to a follower.
     source:
-      - at: ziti/controller/raft/raft.go:357-363
+      - at: ziti/controller/raft/raft.go:462-468
         what: A follower reports a forwarded write that has timed out as too many updates. The leader still applies it.
-      - at: ziti/router/xgress_edge/hosted.go:897-904
-        what: The router repeats a create that is answered busy at once, which adds another entry to the log.
+      - at: ziti/router/xgress_edge/hosted.go:1222-1230
+        what: The router repeats a create that is answered busy after a backoff, which adds another entry to the log.
     scenario: scenarios/suspects/S56-repeated-forward.txt
     shows: reachable
     fix: While the leader stays the same, let a follower wait up to a minute for the answer to a router's write.
@@ -929,9 +963,9 @@ bugs:
     source:
       - at: ziti/router/xgress_edge/dialer.go:48-50
         what: "`InspectTerminator` marks the terminator as established, so the router never repeats the create."
-      - at: ziti/router/xgress_edge/hosted.go:941-945
+      - at: ziti/router/xgress_edge/hosted.go:1267-1275
         what: For a new terminator, only the answer to a create makes the router tell the program.
-      - at: sdk-golang/ziti/edge/network/listener.go:316-335
+      - at: sdk-golang/ziti/edge/network/listener.go:380-400
         what: The program closes a listener that has not been confirmed within a minute.
     scenario: scenarios/suspects/S57-unconfirmed-bind.txt
     shows: linearizable
@@ -940,9 +974,181 @@ bugs:
       A controller that lags may validate a terminator that is gone (S04), and the program then believes that it hosts.
       The fixes of S04 and S34 together avoid that, and remove this bug too.
 
+  - name: S58
+    fixed-after: *pre2
+    title: A follower's old list of members makes a router drop the leader
+    symptom: A router closes its channel to a controller that is a member of the cluster, and may be its leader.
+    preconditions:
+      - A follower has a list of members that lacks a controller which has joined since.
+      - The router accepts that list, because it has seen no index yet, or only lower ones (S46).
+    source:
+      - at: ziti/router/handler_ctrl/update_ctrl_addresses.go:77-97
+        what: >-
+          To use only a follower's additions, the router adds its own controllers to a set. But it then filters the follower's
+          list by that set, and so gets the same list again.
+      - at: ziti/router/handler_ctrl/update_ctrl_addresses.go:99-102
+        what: That list replaces the router's.
+    facts: [{id: S58}]
+    scenario: scenarios/suspects/S58.txt
+    shows: reachable
+    fix: Only a leader's list with a newer index removes controllers. Any other is merged with what the router has.
+
+  - name: S59
+    fixed-after: *pre2
+    title: A router never dials a standalone controller again after thirty silent seconds
+    symptom: >-
+      A controller is back, and its routers stay offline until they are restarted. They log
+      `controller is no longer known, not reconnecting`.
+    preconditions:
+      - A controller that runs without raft answers no heartbeat for thirty seconds, as during a long restart.
+    source:
+      - at: ziti/router/env/ctrl.go:160-168
+        what: The router closes a silent channel, which would otherwise have reconnected by itself.
+      - at: ziti/router/env/ctrls.go:582-586
+        what: It dials again only a controller from a list of members, and a standalone controller sends no such list.
+    facts: [{id: S59}]
+    versions: The fix of ziti#4247 caused it.
+    scenario: scenarios/suspects/S59.txt
+    shows: reachable
+    fix: >-
+      After thirty silent seconds the channel reconnects, and it is closed only after thirty more. Until a leader has sent a list,
+      the router also remembers the address at which it has reached each controller.
+
+  - name: S60
+    fixed-after: *pre2
+    title: A controller that has started from a snapshot sends an old list of members
+    symptom: Routers drop controllers that are members of the cluster, which can include the leader that has sent the list.
+    preconditions:
+      - A controller gets a change of members only as part of a snapshot, and restarts.
+      - It then becomes the leader.
+    source:
+      - at: ziti/controller/raft/fsm.go:174-204
+        what: At its start, the controller takes the members from its database, and labels them with the last applied index.
+      - at: ziti/controller/raft/fsm.go:253-258
+        what: It asks raft for the members only if it has no such list.
+      - at: ziti/router/handler_ctrl/update_ctrl_addresses.go:99-102
+        what: A leader's list with a higher index replaces the router's.
+    facts: [{id: S60}]
+    scenario: scenarios/suspects/S60.txt
+    shows: reachable
+    fix: >-
+      At its start, a controller adopts raft's latest configuration, or waits until that is committed (`syncFsmConfiguration`). A
+      router only adds from a leader's list that lacks its sender.
+
+  - name: S61
+    fixed-after: *pre2
+    title: A bind that takes over a terminator loses a create that has not been sent yet
+    symptom: A program is told that it hosts, and has no terminator until the router's next scan.
+    preconditions:
+      - The create of a program's terminator waits in the router, as it does for the rate limiter.
+      - The program binds again with the same listener id.
+    source:
+      - at: ziti/router/xgress_edge/hosted.go:1215-1228
+        what: The new bind takes the id and the state of the old one, which is marked as deleting.
+      - at: ziti/router/xgress_edge/hosted.go:155-158
+        what: The queue of creates still has the old one, and drops it.
+      - at: ziti/router/xgress_edge/listener.go:1475-1490
+        what: After a takeover, the router confirms the bind and queues no create.
+    facts: [{id: S61}]
+    scenario: scenarios/suspects/S61.txt
+    shows: missing-ms
+    fix: A takeover queues the create of a terminator that is not established, unless one is outstanding (`reconcileCreate`).
+
+  - name: S62
+    formerly: [S08]
+    fixed-after: *pre2
+    title: A removal overtakes the create of its terminator, or drops out of the queue
+    symptom: A terminator that nobody hosts stays until a validation or the router's next scan finds it.
+    preconditions:
+      - A service is taken away, or a program ends, while the create of its terminator has no answer yet.
+    source:
+      - at: ziti/router/xgress_edge_tunnel/hosted.go:462-466
+        what: Queueing a removal clears the mark of the outstanding create, so the removal is sent at once.
+      - at: ziti/router/xgress_edge_tunnel/hosted.go:240-256
+        what: If the mark is set, the removal is skipped, but has already left the queue.
+      - at: ziti/router/xgress_edge/hosted.go:196-212
+        what: The registry for SDKs does the same.
+    facts: [{id: S62}]
+    scenario: scenarios/suspects/S62.txt
+    shows: orphan-ms
+    fix: In both registries, a removal stays queued, and waits up to 30 seconds for the answer to the latest create.
+
+  - name: S63
+    fixed-after: *pre2
+    title: A controller keeps choosing a terminator that is being removed
+    symptom: Dials of a service fail although it has another terminator that works.
+    preconditions:
+      - A hosting program has gone, and the removal of its terminator is slow or refused.
+    source:
+      - at: ziti/router/xgress_edge/dialer.go:104-112
+        what: The router dials any terminator that it has registered. That fails with a generic error if the program has gone.
+      - at: ziti/router/xgress_edge_tunnel/dialer.go:52-63
+        what: An ER/T even serves a dial for a terminator that it is removing.
+      - at: ziti/controller/network/network.go:874-912
+        what: "`selectPath` considers every terminator whose router is connected."
+    facts: [{id: S63}]
+    scenario: scenarios/suspects/S63.txt
+    shows: reachable
+    fix: >-
+      The router answers that the terminator is unusable. For a minute, the controller that gets this answer chooses it only if
+      there is no other.
+
+  - name: S64
+    formerly: [S10, S11]
+    fixed-after: *pre2
+    title: A router retries the refused requests for SDK terminators without a pause
+    symptom: While a cluster refuses writes, a router whose programs have ended sends thousands of removals.
+    preconditions:
+      - A cluster that refuses writes, as in every rolling upgrade, or whose rate limiter is full.
+      - A hosting program ends or begins meanwhile.
+    source:
+      - at: ziti/router/xgress_edge/hosted.go:257-268
+        what: The router requeues every terminator of a failed batch of removals at once.
+      - at: ziti/router/xgress_edge/hosted.go:897-904
+        what: It does the same with a create that is answered busy.
+    facts: [{id: S64}]
+    scenario: scenarios/suspects/S64.txt
+    shows: no-storm
+    fix: Each refusal doubles the pause before the next attempt for that terminator, from one second up to 30, with jitter.
+
+  - name: S65
+    formerly: [S42]
+    fixed-after: *pre2
+    title: A new leader that lags confirms a terminator that is gone
+    symptom: A router believes in a terminator that the controllers have deleted, and never creates it again.
+    preconditions:
+      - An operator deletes a terminator.
+      - A controller that has not applied the delete becomes the leader, and still lags when the router asks eleven seconds later.
+    manual-delete: true
+    source:
+      - at: ziti/controller/handler_edge_ctrl/create_tunnel_terminator_v2.go:199-207
+        what: The leader answers from its own database, without waiting until it has applied its log.
+    facts: [{id: S65}]
+    scenario: scenarios/suspects/S65.txt
+    shows: linearizable
+    fix: A new leader answers from its own database only after a raft barrier (`IsLeaderAndCaughtUp`). Until then it writes.
+
+  - name: S66
+    formerly: [S37]
+    fixed-after: *pre2
+    title: A router repeats the removal of an SDK terminator for ever if its answer takes longer than the request timeout
+    symptom: A router keeps asking to remove the terminator of a program that is long gone.
+    preconditions:
+      - Every round trip of a removal takes longer than the router's request timeout.
+    source:
+      - at: ziti/router/xgress_edge/hosted.go:315-324
+        what: The router asks any controller, and waits for the answer only until the timeout.
+      - at: ziti/router/xgress_edge/hosted.go:257-268
+        what: It then requeues the removal, with the same timeout.
+    facts: [{id: S66}]
+    scenario: scenarios/suspects/S66.txt
+    shows: no-stuck
+    fix: The removal goes to the leader, and has no timeout (`removeTerminatorsV2`).
+
   # These were found by running OpenZiti's own code in virtual time. Their scenarios have the steps and the fixes.
 
   - name: no-controllers
+    fixed-after: *pre2
     title: A router that has lost its controllers burns a whole core
     symptom: A router uses a whole core from its next metrics report on, until a controller is back.
     preconditions:
@@ -953,6 +1159,7 @@ bugs:
     facts: [{id: no-controllers}]
     scenario: scenarios/openziti-code/no-controllers.txt
     real-code: true
+    fix: A report that no controller accepts waits in a bounded queue for the next one.
 
   - name: skipped-change
     title: A router misses a data model change, and asks for it without end
@@ -975,7 +1182,7 @@ bugs:
     preconditions:
       - The controller to which a router subscribes is cut off from the other controllers, but not from the router.
     source:
-      - at: ziti/router/state/manager.go:702-727
+      - at: ziti/router/state/manager.go:810-835
         what: The router chooses its source by connection and latency alone, never by how new its data is.
     facts: [{id: cut-off-controller}]
     scenario: scenarios/openziti-code/cut-off-controller.txt
@@ -987,9 +1194,9 @@ bugs:
     preconditions:
       - A change is made between the end of a subscription and its renewal. No fault is needed.
     source:
-      - at: ziti/router/state/manager.go:757-760
+      - at: ziti/router/state/manager.go:865-868
         what: The router plans the renewal for the moment at which the subscription ends.
-      - at: ziti/router/state/manager.go:657-659
+      - at: ziti/router/state/manager.go:765-767
         what: It checks that only every thirty seconds.
       - at: ziti/controller/sync_strats/rtx.go:222-225
         what: Meanwhile the controller sends nothing.
@@ -999,13 +1206,13 @@ bugs:
 
   - name: clock-step
     title: A clock that is set forward closes control channels
-    symptom: A router or a controller closes healthy connections, and logs that a heartbeat has not come in time.
+    symptom: A router or a controller drops healthy connections, and logs that a heartbeat has not come in time.
     preconditions:
       - The clock of its machine is set forward by more than thirty seconds.
     source:
-      - at: ziti/router/env/ctrl.go:173-175
+      - at: ziti/router/env/ctrl.go:198-200
         what: The router measures silence with the wall clock.
-      - at: ziti/controller/handler_ctrl/bind.go:145-157
+      - at: ziti/controller/handler_ctrl/bind.go:146-158
         what: So does the controller.
     facts: [{id: clock-step, of: controllers}, {id: clock-step-routers, of: routers}]
     scenario: scenarios/openziti-code/clock-step.txt
@@ -1017,9 +1224,9 @@ bugs:
     preconditions:
       - A controller gets a new address while a router is already dialing it.
     source:
-      - at: ziti/router/env/ctrls.go:201-208
+      - at: ziti/router/env/ctrls.go:214-221
         what: An update leaves out the controllers that are being dialed.
-      - at: ziti/router/env/ctrls.go:294-297
+      - at: ziti/router/env/ctrls.go:360-363
         what: The retry loop keeps the endpoints with which it began.
     facts: [{id: moved-controller}]
     scenario: scenarios/openziti-code/moved-controller.txt
@@ -1031,9 +1238,9 @@ bugs:
     preconditions:
       - A running controller restores a snapshot, and the posture cache's ticker fires before it exits.
     source:
-      - at: ziti/controller/raft/fsm.go:421-443
+      - at: ziti/controller/raft/fsm.go:471-493
         what: "`Restore` closes the database, and exits five seconds later."
-      - at: ziti/controller/model/posture_response_model.go:112-140
+      - at: ziti/controller/model/posture_response_model.go:110-138
         what: "`evaluate` ignores the error of `View`, so its loop never ends."
     facts: [{id: closed-database}]
     scenario: scenarios/openziti-code/closed-database.txt

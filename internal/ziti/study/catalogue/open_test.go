@@ -46,11 +46,11 @@ func TestScenarioShowsItsOwnBugAndItsFixRemovesIt(t *testing.T) {
 				return // Only violations are diagnosed.
 			}
 			v := d.Buggy.Report.Verdict(bug.Shows)
-			if doubts := doubt.Violations(d.Buggy, NewestVersion()); doubt.Status(&v, doubts) != verdict.Violated {
+			if doubts := doubt.Violations(d.Buggy, bug.LastVersion()); doubt.Status(&v, doubts) != verdict.Violated {
 				t.Errorf("the violation is in doubt: %+v", doubts)
 			}
 			names, err := attribution.Diagnose(d.Buggy, bug.Shows, func(p *plan.Plan, o play.Options) (*play.Outcome, error) {
-				o.Set = model.SettingsOf(NewestVersion())
+				o.Set = model.SettingsOf(bug.LastVersion())
 				return play.Run(p, o)
 			})
 			check.Must(t, err)
@@ -88,6 +88,40 @@ func TestEveryFixAndScenarioHasAnEntry(t *testing.T) {
 	}
 }
 
+func TestFixedBugsAreThoseWhoseFixesTheNewestReleaseHas(t *testing.T) {
+	for _, c := range model.SuspectCures() {
+		check.Equal(t, c.Suspect.String()+" is fixed", find(t, c.Suspect.String()).IsFixed(),
+			model.Newest().Fixes().Has(c.Suspect))
+	}
+}
+
+func TestEveryMistakeHasAFix(t *testing.T) {
+	for _, bug := range OpenBugs().Bugs {
+		_, err := model.ParseSwitches(bug.FixName(), model.SuspectFix)
+		story, _ := scenarios.AtPath(bug.Scenario)
+		hasFix := bug.Fix != "" || err == nil || bug.RealCode && strings.Contains(story, "\n# Fix: ")
+		if !hasFix && bug.Deliberate == "" {
+			t.Errorf("%s has no fix", bug.Name)
+		}
+	}
+}
+
+func TestOldNumberCoversThePartThatWasSplitOff(t *testing.T) {
+	for pair, want := range map[[2]string]bool{
+		{"S11", "S11"}: true, {"S11", "S64"}: true, {"S37", "S66"}: true, {"S42", "S65"}: true,
+		{"S64", "S11"}: false, {"S11", "S66"}: false,
+	} {
+		check.Equal(t, pair[0]+" covers "+pair[1], Covers(pair[0], pair[1]), want)
+	}
+	check.Equal(t, "the entry for a number that has none of its own", find(t, "s8").Name, "S62")
+}
+
+func TestFixedBugCitesTheCommitThatHasIt(t *testing.T) {
+	newest := OpenBugs().Commits["ziti"]
+	check.Equal(t, "the commit of S11", find(t, "S11").Source[0].Commit, newest)
+	check.Equal(t, "the commit of S46", find(t, "S46").Source[0].Commit[:9], "804f55abb")
+}
+
 func TestEveryEntryHasItsLinesAndPreconditions(t *testing.T) {
 	for _, bug := range OpenBugs().Bugs {
 		if bug.Title == "" || bug.Source == nil || bug.Preconditions == nil {
@@ -100,8 +134,8 @@ func TestEveryEntryHasItsLinesAndPreconditions(t *testing.T) {
 			t.Errorf("%s: package attribution disagrees about whether it is withdrawn", bug.Name)
 		}
 		for _, f := range bug.Facts {
-			if !facts.Of(f.ID).Open {
-				t.Errorf("%s: %s is no open bug in package facts", bug.Name, f.ID)
+			if fact := facts.Of(f.ID); fact.Open != bug.IsOpen() || bug.IsFixed() && fact.Fixed == nil {
+				t.Errorf("%s: the row %s of package facts disagrees about whether it is fixed", bug.Name, f.ID)
 			}
 		}
 		if bug.Seen != "" && bug.Steps == "" {

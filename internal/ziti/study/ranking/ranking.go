@@ -23,8 +23,8 @@ const DefaultSize = 2000
 
 // Config describes a ranking.
 type Config struct {
-	Fixes    []model.Switch
-	With     func(model.Switches) compare.Side // returns the release with some of them
+	Fixes    []model.Switch                    // those that the newest release has already are left out
+	With     func(model.Switches) compare.Side // returns that release with some of them
 	Size     int                               // the number of scenarios
 	Progress func(text string)
 }
@@ -65,6 +65,7 @@ type sample []*compare.Pair
 // Rank compares the release with each of its fixes. Most scenarios have no outage that a fix could remove, so the fixes
 // run only those that do, and a tenth of the others, which shows their costs.
 func Rank(ctx context.Context, c Config) (*Ranking, error) {
+	c.Fixes = slices.DeleteFunc(slices.Clone(c.Fixes), model.Newest().Fixes().Has)
 	c.Progress("looking for outages")
 	all, err := c.sample(ctx, 1)
 	if err != nil {
@@ -86,7 +87,7 @@ func Rank(ctx context.Context, c Config) (*Ranking, error) {
 	}
 	slices.SortStableFunc(r.Each, func(a, b Effect) int { return b.net() - a.net() })
 	outages := slices.DeleteFunc(all, func(p *compare.Pair) bool { return !p.Old.Fails(outage) })
-	c.Fixes = slices.DeleteFunc(slices.Clone(c.Fixes), func(fix model.Switch) bool {
+	c.Fixes = slices.DeleteFunc(c.Fixes, func(fix model.Switch) bool {
 		e, _ := r.Of(fix.String())
 		return e.Removed == 0
 	})

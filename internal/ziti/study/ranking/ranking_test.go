@@ -16,10 +16,12 @@ import (
 	"gyre/sim"
 )
 
-// Of twenty scenarios, S01 cures ten, S03 eight of the same, S04 nine others at a price, and S05 the last.
+// Of twenty scenarios, S01 cures ten, S03 eight of the same, S04 nine others at a price, and S05 the last. S46
+// would cure all, but OpenZiti has made that fix.
 func TestSetLeavesOutFixesThatOverlapOrAreNotNeeded(t *testing.T) {
 	cures := map[model.Switch][2]sim.Seed{
 		model.Suspect(1): {0, 9}, model.Suspect(3): {0, 7}, model.Suspect(4): {10, 18}, model.Suspect(5): {19, 19},
+		model.Suspect(46): {0, 19},
 	}
 	with := func(fixes model.Switches) compare.Side {
 		return func(_ context.Context, cases []compare.Case) (all []compare.Observation, _ error) {

@@ -17,7 +17,7 @@ import (
 func ChangedBugs(clones []Clone, open *catalogue.Open) (notes []string, err error) {
 	unchecked := map[string][]string{} // by repository
 	for _, bug := range open.Bugs {
-		if bug.Withdrawn != "" {
+		if !bug.IsOpen() {
 			continue
 		}
 		var changed []string
