@@ -38,7 +38,7 @@ const (
 	fixFailedWriteFails     model.Suspect = 12
 	fixRetryUnknownService  model.Suspect = 19
 	fixKeepLiveConnection   model.Suspect = 24
-	fixOnlyLeaderConfirms   model.Suspect = 32
+	fixFollowerWritesUpdate model.Suspect = 32
 	fixRetryDeniedCreate    model.Suspect = 33
 	fixCreateTimesOut       model.Suspect = 34
 	fixLeaderCatchesUp      model.Suspect = 35
@@ -53,6 +53,10 @@ const (
 	fixShedForwards         model.Suspect = 50
 	fixNoStaleRefusal       model.Suspect = 54
 	fixWaitForSlowLeader    model.Suspect = 56
+	fixBarrier              model.Suspect = 65
+	fixRemoveWithoutTimeout model.Suspect = 66
+	fixCreateIfGone         model.Suspect = 68
+	fixConfirmWhileReadOnly model.Suspect = 69
 )
 
 func (c *controller) has(s model.Switch) bool { return c.cfg.On(s) }

@@ -18,6 +18,7 @@ func (c *controller) Canon(v *sim.Canon) {
 		c.canonAge(v, "writable", c.writableAt, lastWritesTime)
 	}
 	v.Flag("leads", c.isLeader)
+	c.canonBarrier(v)
 	v.Node("follows", c.knownLeader)
 	v.Count("conf", c.confIndex, c.confIndex)
 	if c.profile.listIndex == byCommand { // Only these releases send the index of the newest command to routers.

@@ -50,6 +50,7 @@ type controller struct {
 	members          *model.NodeList
 	confIndex        uint64
 	lastCommandIndex uint64 // index of the newest entry with a command, as far as known
+	appliedTerm      uint64 // raft term of the last entry that this process has applied
 	isLeader         bool
 	knownLeader      sim.NodeID
 

@@ -126,7 +126,7 @@ func (c *controller) answerFromRow(m *model.Msg, existing *row) {
 // createCurrent handles a request to create a terminator as the newest modelled OpenZiti does. It checks
 // the session and the policies, and refuses the request if either check fails. If the terminator is in the
 // database already, and this controller may rely on that (mayAnswerFromRow), it answers at once. Otherwise it
-// schedules the raft write.
+// makes a raft write.
 func (c *controller) createCurrent(m model.Msg) {
 	if hostedBySDK(&m) && !c.acceptsSession(&m) {
 		// Bug B55: a token from before an upgrade is reported as unreadable, and not as unknown.
@@ -146,11 +146,14 @@ func (c *controller) createCurrent(m model.Msg) {
 		c.refuseByPolicy(&m, model.AccessDenied)
 		return
 	}
-	if existing := c.db.find(m.Term); existing != nil && c.mayAnswerFromRow(&m) {
+	switch existing := c.db.find(m.Term); {
+	case existing != nil && c.confirmsByUpdate(&m, existing):
+		c.submitConfirmation(m)
+	case existing != nil && c.mayAnswerFromRow(&m):
 		c.answerFromRow(&m, existing)
-		return
+	default:
+		c.out.Defer(laneSubmit, m)
 	}
-	c.out.Defer(laneSubmit, m)
 }
 
 // createForSDK handles a request to create a terminator for an application that hosts with an SDK, as OpenZiti
@@ -183,10 +186,10 @@ func (c *controller) acceptsSession(m *model.Msg) bool {
 }
 
 // mayAnswerFromRow reports whether a controller that has the row of a create answers without a write. For
-// terminators of SDKs any controller does (create_terminator_v2.go), for the others only the leader: 10f4ad046
-// changed one handler of two (S32).
+// terminators of SDKs any controller does, unless confirmsByUpdate: 10f4ad046 changed one handler of two (S32). For the
+// others only the leader does (readExistingTerminator in create_tunnel_terminator_v2.go).
 func (c *controller) mayAnswerFromRow(m *model.Msg) bool {
-	mayAnswer := c.log.IsLeader() || c.has(bugFollowerConfirmsRow) || hostedBySDK(m) && !c.applies(fixOnlyLeaderConfirms)
+	mayAnswer := c.log.IsLeader() && !c.awaitsBarrier() || c.has(bugFollowerConfirmsRow) || hostedBySDK(m)
 	return mayAnswer && !c.has(bugDuplicateCreateFails) && !c.applies(fixConfirmThroughLog)
 }
 
@@ -218,11 +221,8 @@ func (c *controller) finishCreate(from requester, code model.Code, index uint64)
 		c.sendCreateReply(request, idealReplyCode(code))
 		return
 	}
-	// The leader has applied a write that this controller still waits for. An optional fix (S09) passes that on.
 	if code == model.WaitIndexTimeout && !c.wantsSession(request) && c.applies(fixRetryTransientErrors) {
-		answer := c.createReply(request, model.OK)
-		answer.Index = index
-		c.reply(request, answer)
+		c.confirmUnapplied(request, index)
 		return
 	}
 	if code == model.OK {
@@ -241,6 +241,8 @@ func (c *controller) finishCreate(from requester, code model.Code, index uint64)
 		c.traceRefusal(request, code)
 	case existing == nil:
 		c.answerFailedCreate(request, code)
+	case c.confirmsByUpdate(request, existing):
+		c.submitConfirmation(*request)
 	case existing.matches(request):
 		c.sendCreateReply(request, model.OK)
 	case c.reportsFailure(request): // The id belongs to another terminator.

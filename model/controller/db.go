@@ -291,6 +291,7 @@ func (s *stamp) advance(index uint64) { s.index, s.side = index, s.side^1 }
 // Apply is called by the raft log for each committed entry. It applies the entry to the database, saves the result to
 // disk, and notifies the components that the entry concerns.
 func (c *controller) Apply(index, term uint64, e *model.Entry) {
+	c.appliedTerm = term
 	if index <= c.db.applied {
 		return // applied before the last restart
 	}

@@ -30,7 +30,8 @@ const (
 	forOperator           // reply to the operator
 	forBatch              // delete rows for RouterMessaging
 	forNobody
-	forAudit // the leader's audit in the algorithm ideal
+	forAudit   // the leader's audit in the algorithm ideal
+	forConfirm // reply to the router's create of a row that exists
 )
 
 // requester says who gets the outcome of an operation, and what the request was.
@@ -321,6 +322,8 @@ func (c *controller) complete(op *writeOp, code model.Code, index uint64) {
 	switch from.purpose {
 	case forCreate:
 		c.finishCreate(from, code, index)
+	case forConfirm:
+		c.finishConfirmation(from, code, index)
 	case forRemove:
 		c.finishRemove(from, code, index)
 	case forForward:

@@ -3,11 +3,12 @@ package controller
 import (
 	"slices"
 
+	"gyre/internal/zitibase/attr"
 	"gyre/model"
 	"gyre/sim"
 )
 
-// This file has the controller's part of the fixes for suspects of ziti-2.1.0. They are Gyre's, not OpenZiti's. Each
+// This file has the controller's part of the fixes for the open bugs. They are Gyre's, not OpenZiti's. Each
 // is as narrow as possible, because campaigns treat whatever a fix removes as a known bug.
 
 // retryPause is how long a router waits before it repeats a create whose refusal may not last.
@@ -34,11 +35,19 @@ func (c *controller) retryAfter(why model.Code) sim.Duration {
 	return retryPause
 }
 
+// confirmUnapplied belongs to the fix for S09. It reports the success of a create whose write the leader has applied at
+// index, although this controller still waits for it.
+func (c *controller) confirmUnapplied(request *model.Msg, index uint64) {
+	answer := c.createReply(request, model.OK)
+	answer.Index = index
+	c.reply(request, answer)
+}
+
 // lastWritesTime is how long a write may take to reach a follower after the cluster has become read-only.
 const lastWritesTime = 5 * sim.Second
 
-// hasLastWrites belongs to the fix for S12. It reports whether a controller of a read-only cluster can assume that it
-// has applied the writes that were under way when that began.
+// hasLastWrites belongs to the fixes for S12 and S69. It reports whether a controller of a read-only cluster can assume
+// that it has applied the writes that were under way when that began.
 func (c *controller) hasLastWrites() bool {
 	return c.now.Sub(c.writableAt) > lastWritesTime && !c.mayBeBehind()
 }
@@ -49,6 +58,16 @@ func (c *controller) hasLastWrites() bool {
 func (c *controller) leavesBindOpen(request *model.Msg, code model.Code) bool {
 	return code == model.ReadOnly && hostedBySDK(request) && c.db.find(request.Term) != nil &&
 		c.applies(fixFailedWriteFails)
+}
+
+// confirmWithoutWrite fixes S69. While nothing can be written, no delete can be under way, so a controller that has the
+// last writes confirms a program's terminator from its row. Any other gives no answer, as in leavesBindOpen.
+func (c *controller) confirmWithoutWrite(request *model.Msg) {
+	if r := c.db.find(request.Term); r != nil && r.values.now == attr.Of(request.Body) && c.hasLastWrites() {
+		c.sendCreateReply(request, model.OK)
+	} else {
+		c.traceRefusal(request, model.ReadOnly)
+	}
 }
 
 // postponesReset fixes S35: a leader that has not applied all that a router has seen waits until it has, and does not
@@ -62,7 +81,7 @@ func (c *controller) postponesReset() bool {
 // backlog longer.
 func (c *controller) keepsWaitingForLeader(op *writeOp) bool {
 	const longestWait = sim.Minute
-	isOfRouter := op.requester.purpose == forCreate || op.requester.purpose == forRemove
+	isOfRouter := slices.Contains([]opPurpose{forCreate, forConfirm, forRemove}, op.requester.purpose)
 	isWithLeader := op.stage == stageReply && op.peer == c.log.Leader()
 	return isOfRouter && isWithLeader && c.now.Sub(op.submittedAt) < longestWait && c.applies(fixWaitForSlowLeader)
 }
@@ -72,25 +91,25 @@ func (c *controller) keepsWaitingForLeader(op *writeOp) bool {
 // that one, or asks again. If each repetition became an entry, a slow leader would fall further and further behind.
 func (c *controller) dropsRepetition(e *model.Entry) bool {
 	fix, terms := fixAcceptLateRemoval, e.Terms
-	if e.Verb == model.CreateTerm {
+	if isConfirmation := e.Update.Fields == attr.AllFields; isConfirmation || e.Verb == model.CreateTerm {
 		fix, terms = fixCreateTimesOut, []model.TermID{e.Term}
 	}
 	if e.Origin != model.ByRouter || len(terms) == 0 || !c.log.IsLeader() || !c.has(fix) {
 		return false
 	}
-	isNew := func(term model.TermID) bool { return !c.hasOverdueWrite(e.Verb, e.Router, term) }
+	isNew := func(term model.TermID) bool { return !c.hasOverdueWrite(e, term) }
 	return !slices.ContainsFunc(terms, isNew) && c.applies(fix)
 }
 
-// hasOverdueWrite reports whether a router's write of a terminator has waited in the log beyond a request's timeout.
-func (c *controller) hasOverdueWrite(verb model.Verb, router sim.NodeID, term model.TermID) bool {
+// hasOverdueWrite reports whether the same write of a terminator has waited in the log beyond a request's timeout.
+func (c *controller) hasOverdueWrite(write *model.Entry, term model.TermID) bool {
 	for i := range c.ops {
 		op := &c.ops[i]
 		if op.stage != stageLog || c.now.Sub(op.submittedAt) <= c.params.RequestTimeout {
 			continue
 		}
-		if e := op.entry; e.Origin == model.ByRouter && e.Verb == verb && e.Router == router &&
-			(e.Term == term || slices.Contains(e.Terms, term)) {
+		if e := op.entry; e.Origin == model.ByRouter && e.Verb == write.Verb && e.Router == write.Router &&
+			e.Update == write.Update && (e.Term == term || slices.Contains(e.Terms, term)) {
 			return true
 		}
 	}

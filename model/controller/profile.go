@@ -28,7 +28,7 @@ type profile struct {
 	leaderlessIsBusy  bool // without a leader a request is answered busy, not failed (ziti#4160)
 	silentLeaderFails bool // if the leader does not answer, a request is answered failed, not busy (before ziti#3318)
 	parallelForwards  bool // the leader works on forwarded commands in parallel (ziti#3318)
-	skipsGone         bool // a leader ignores the remove of a terminator that was created and is gone (ziti#4156)
+	skipsGone         bool // even a new leader ignores the remove of a created terminator that it lacks (ziti#4156)
 }
 
 // listIndex says which log index the list of controllers has.

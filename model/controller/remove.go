@@ -81,9 +81,11 @@ func (c *controller) assumesCreateApplied(m *model.Msg, i int) bool {
 	if allConfirmed || c.has(bugSkipsUnappliedRemove) {
 		return true
 	}
-	// Some releases (skipsGone) also read list.Made, in which the router says it for each terminator.
 	list, ok := m.Body.(*model.TermList)
-	return ok && c.profile.skipsGone && i < len(list.Made) && list.Made[i]
+	isConfirmed := ok && i < len(list.Made) && list.Made[i]
+	// A new leader may not have applied a confirmed create yet. ziti-next overlooks that, and the release does not
+	// (filterRemovableTerminators in controller/handler_ctrl/base.go, 444999bc5).
+	return isConfirmed && (c.profile.skipsGone || c.isCaughtUpLeader() && c.applies(fixRemoveWithoutTimeout))
 }
 
 // submitDeletes submits a delete of the remaining ids of a request. If none remain, the request has succeeded.
