@@ -123,7 +123,7 @@ func (c *controller) seemsRemoved() bool {
 			return false
 		}
 	}
-	return c.log.Leader() == 0 && c.now >= sim.Time(bootTime)
+	return c.log.Leader() == 0 && c.now.Sub(c.bootedAt) >= bootTime
 }
 
 // answerClient fills in the answer to a management API request of an application (host) that hosts a service with

@@ -71,9 +71,9 @@ func (c *controller) confirmWithoutWrite(request *model.Msg) {
 }
 
 // postponesReset fixes S35: a leader that has not applied all that a router has seen waits until it has, and does not
-// reset the router to its older data model. A database that was replaced by an old copy never catches up.
-func (c *controller) postponesReset() bool {
-	return !c.db.restoredFromOldCopy && c.applies(fixLeaderCatchesUp)
+// reset the router to its older data model. If it has applied that much, its database was replaced by an old copy.
+func (c *controller) postponesReset(routerLogIndex uint64) bool {
+	return c.db.applied < routerLogIndex && c.applies(fixLeaderCatchesUp)
 }
 
 // keepsWaitingForLeader fixes S56. It reports whether a follower goes on waiting for the answer to a router's write

@@ -230,7 +230,7 @@ func (c *controller) catchUpSubscriber(ch *channel, history *routerModel, router
 		// With this modelled bug, the router gets nothing.
 	case historyTooShort || c.skipsOutdatedChanges(history, routerLogIndex):
 		c.sendFullState(ch)
-	case routerIsAhead && c.resetsRouterThatIsAhead():
+	case routerIsAhead && c.resetsRouterThatIsAhead(routerLogIndex):
 		// A leader overrules the router's newer model. A follower would wait until it has caught up.
 		history.sub.routerIndex = 0
 		c.sendFullState(ch)
@@ -245,9 +245,9 @@ func (c *controller) catchUpSubscriber(ch *channel, history *routerModel, router
 
 // resetsRouterThatIsAhead reports whether a router with a newer data model than this controller's gets the full
 // model. Only a leader sends it, and before v2.0.0 not if its database was replaced by an old copy.
-func (c *controller) resetsRouterThatIsAhead() bool {
+func (c *controller) resetsRouterThatIsAhead(routerLogIndex uint64) bool {
 	overlooksCopy := c.db.restoredFromOldCopy && c.release < model.Ziti210
-	return c.log.IsLeader() && !c.waitsToCatchUp() && !overlooksCopy && !c.postponesReset()
+	return c.log.IsLeader() && !c.waitsToCatchUp() && !overlooksCopy && !c.postponesReset(routerLogIndex)
 }
 
 // syncPushedModel sends a newly connected router the changes to its data model (the services that it may host), as

@@ -68,3 +68,24 @@ func TestFixForS62MakesRemovalWaitForItsCreate(t *testing.T) {
 		}
 	}
 }
+
+// A router that has lost its disk has lost its count of starts too. To its registry, this is the first one.
+func TestFixForS36RecoversTheIDOfAWipedRouter(t *testing.T) {
+	withFix := func(env core.Env) core.Registry { return latest(fixedEnv{env, fixComputeIDs}) }
+	f := hostingtest.New(withFix, 1, model.DefaultParams())
+	f.Leader = 1
+	f.Join(1)
+	f.Reg.Host(core.Key{Service: 1})
+	f.Run(sim.Time(5 * sim.Second))
+	first := f.Creates[0].Msg
+	if f.Life() != 1 || first.Flags&model.On == 0 {
+		t.Fatalf("in start %d, the first create does not depend on the absence of another row: %+v", f.Life(), first)
+	}
+	lost := model.NewTermID(f.Self(), 7, 7)
+	f.Reg.CreateReply(1, &model.Msg{Kind: model.CreateReply, Req: first.Req, Term: first.Term, Code: model.Mismatch,
+		Index: uint64(lost)})
+	f.Run(sim.Time(10 * sim.Second))
+	if last := f.Creates[len(f.Creates)-1].Msg; last.Term != lost {
+		t.Errorf("the last create is for %v, want the id of the row, %v", last.Term, lost)
+	}
+}

@@ -162,7 +162,8 @@ func (r *registry) Host(key core.Key) {
 	t := &term{id: r.idFor(key), key: key, hostedAt: r.env.Now()}
 	if r.has(fixComputeIDs) { // An earlier terminator with this id may yet get an answer.
 		t.firstValidReq = r.env.NextReq()
-		t.mayAdopt = r.env.Life() > 1 && !r.hasRemoved
+		// A router that has lost its disk cannot tell that it has run before, so every start may follow an earlier one.
+		t.mayAdopt = !r.hasRemoved
 	}
 	i, exists := r.find(t.id)
 	if exists {
