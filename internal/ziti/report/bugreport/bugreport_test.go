@@ -2,6 +2,7 @@ package bugreport
 
 import (
 	"fmt"
+	"maps"
 	"os"
 	"regexp"
 	"slices"
@@ -107,17 +108,16 @@ func designs() (text string) {
 	return text
 }
 
-// fixedBugs returns the table of the bugs that OpenZiti has fixed.
-func fixedBugs() string {
-	text := "| bug | what went wrong | fixed in |\n|---|---|---|\n"
+// fixedBugs returns the list of the bugs that OpenZiti has fixed, with an item for each set of versions.
+func fixedBugs() (text string) {
+	names := map[string][]string{}
 	for _, b := range catalogue.OpenBugs().Bugs {
 		if b.IsFixed() {
-			name := b.Name
-			if b.Formerly != nil {
-				name += ", from " + strings.Join(b.Formerly, ", ")
-			}
-			text += fmt.Sprintf("| %s | %s | %s |\n", name, b.Title, strings.ReplaceAll(b.FixedIn(), "v", ""))
+			names[b.FixedIn()] = append(names[b.FixedIn()], b.Name)
 		}
+	}
+	for _, versions := range slices.Sorted(maps.Keys(names)) {
+		text += "- In " + versions + ": " + strings.Join(names[versions], ", ") + ".\n"
 	}
 	return text
 }

@@ -217,6 +217,9 @@ bugs:
       - *scan
     facts: [{id: S09}]
     scenario: scenarios/suspects/S09-hand-over.txt
+    versions: >-
+      The terminator of a program can also come and go. A follower that lags answers that a committed create has failed, so the
+      router ends the bind, and the program makes another.
     shows: reachable
     steps: Restart an ER/T that hosts many services, and kill the leader two seconds later.
     seen: >-
@@ -530,7 +533,7 @@ bugs:
     fix: >-
       Unless it is a leader that has caught up, the controller writes an update before it confirms (`applyToExisting`). If the
       terminator is gone, the update fails.
-    drawback: The router treats that failure like any other, so the terminator comes back only with its next scan (S09).
+    drawback: The router treats that failure like any other, so the terminator comes back only with its next scan (S68).
 
   - name: S33
     title: An ER/T hosts a service two to three minutes late if its edge router policies come after the bind policy
@@ -1144,6 +1147,162 @@ bugs:
     scenario: scenarios/suspects/S66.txt
     shows: no-stuck
     fix: The removal goes to the leader, and has no timeout (`removeTerminatorsV2`).
+
+  - name: S67
+    title: The removal of an SDK terminator that is lost with its channel is not retried for two to three minutes
+    symptom: The terminator of a program that has ended stays for minutes, although the cluster has a new leader within seconds.
+    preconditions:
+      - A control channel breaks, or its controller dies, between a removal and its answer.
+    source:
+      - at: ziti/router/xgress_edge/hosted.go:398-419
+        what: A removal is sent without a timeout, and the router does not record on which channel.
+      - at: ziti/router/xgress_edge/hosted.go:966-983
+        what: Only `scanForRetries` repeats it, once it is two minutes old.
+    facts: [{id: S67}]
+    versions: It came with the fix of S66. Before, the router asked again after five seconds.
+    scenario: scenarios/suspects/S67.txt
+    shows: orphan-ms
+    fix: When a control channel is lost, requeue the removals that are waiting for an answer on that channel.
+
+  - name: S68
+    title: A create that a lagging follower turns into an update is not retried for two to three minutes
+    symptom: A program whose terminator was deleted gets it back minutes after its router has asked for it again.
+    preconditions:
+      - An operator deletes the terminator of a program.
+      - The router re-establishes it through a follower that has not applied the delete.
+    manual-delete: true
+    source:
+      - at: ziti/controller/handler_edge_ctrl/create_terminator_v2.go:105-109
+        what: A controller that has the terminator writes an update instead of a create.
+      - at: ziti/controller/handler_edge_ctrl/create_terminator_v2.go:208-217
+        what: That update fails because the terminator is gone, and is answered as an internal error.
+      - &counted
+        at: ziti/router/xgress_edge/hosted.go:1237-1251
+        what: The router leaves such a create to its scan, and ends the bind at the third refusal.
+    facts: [{id: S68}]
+    versions: It came with the fix of S32. Before, the terminator did not come back at all.
+    scenario: scenarios/suspects/S68.txt
+    shows: missing-ms
+    fix: If the update finds no terminator, create it.
+
+  - name: S69
+    title: A follower of a read-only cluster refuses to confirm an SDK terminator that exists
+    symptom: >-
+      During a long upgrade, a router ends a bind that works. The program cannot get another terminator until the cluster accepts
+      writes again, and the old one stays.
+    preconditions:
+      - A cluster refuses writes for several minutes, as while it has controllers of two versions.
+      - A router re-establishes a program's terminator through a follower meanwhile, and no validation confirms it.
+    source:
+      - at: ziti/controller/handler_edge_ctrl/create_terminator_v2.go:228-244
+        what: A follower writes an update even if no value has changed.
+      - at: ziti/controller/raft/raft.go:427-429
+        what: With mixed versions that write fails, and the error does not count as busy.
+      - *counted
+    facts: [{id: S69}]
+    versions: It came with the fix of S32. Before, the follower confirmed the terminator from its own database.
+    scenario: scenarios/suspects/S69.txt
+    shows: reachable
+    fix: If the cluster is read-only, confirm the terminator without a write.
+
+  - name: S73
+    fixed-after: *pre2
+    title: A router loses an SDK's update of the cost or precedence
+    symptom: A terminator has another cost or precedence than its program has set, so dials go to the wrong host.
+    preconditions:
+      - A program updates its cost or precedence.
+      - That update fails, or comes before the terminator exists, or the router later creates the terminator again.
+    source:
+      - at: ziti/router/xgress_edge/listener.go:1617-1663
+        what: "`processUpdateBind` forwards the update once, logs a failure, and does not record the values."
+      - at: ziti/controller/handler_edge_ctrl/create_terminator_v2.go:110-117
+        what: A later create carries the values of the bind, and the controller writes them back.
+    facts: [{id: S73}]
+    scenario: scenarios/suspects/S73.txt
+    shows: same-values
+    fix: The router records the values first, and every later create carries them. After a failed update it sends such a create.
+
+  - name: S74
+    fixed-after: *pre2
+    title: A terminator that a bind takes over keeps the old cost, precedence and key
+    symptom: Dials are weighted by values that no program has any more, and clients get the wrong key for end-to-end encryption.
+    preconditions:
+      - A program binds again with the same listener id and other values, while the router still has its old bind.
+    source:
+      - at: ziti/router/xgress_edge/listener.go:1475-1490
+        what: After a takeover, the router tells no controller.
+      - at: ziti/controller/handler_edge_ctrl/create_terminator_v2.go:110-117
+        what: A later create corrects the cost and precedence, but never the peer data, which has the key.
+    facts: [{id: S74}]
+    scenario: scenarios/suspects/S74.txt
+    shows: same-values
+    fix: If the values differ, the router creates the terminator again under its id, and the controller writes all three.
+
+  - name: S75
+    fixed-after: *pre2
+    title: An ER/T creates a terminator again without the cost and precedence of its health check
+    symptom: A host that fails its health check gets dials again, until the check changes its result.
+    preconditions:
+      - A health check has changed the cost or precedence of an ER/T's terminator.
+      - The terminator is deleted, and the router re-establishes it.
+    manual-delete: true
+    source:
+      - at: ziti/router/xgress_edge_tunnel/fabric.go:297-299
+        what: The router sends the health check's values without recording them.
+      - at: ziti/router/xgress_edge_tunnel/hosted.go:518-532
+        what: Every create carries those of the host configuration.
+    facts: [{id: S75}]
+    scenario: scenarios/suspects/S75.txt
+    shows: same-values
+    fix: The router records the values of each update, and every later create carries them.
+
+  - name: S76
+    fixed-after: *pre2
+    title: A PUT of a terminator erases its peer data
+    symptom: After an operator has replaced a program's terminator through the API, clients no longer get the host's key.
+    preconditions:
+      - An operator or a script sends a PUT for the terminator of a program. No fault is needed.
+    source:
+      - at: ziti/controller/internal/routes/terminator_router.go:99-103
+        what: The route passes no list of fields, so those that a request cannot carry are overwritten too.
+    facts: [{id: S76}]
+    scenario: scenarios/suspects/S76.txt
+    shows: same-values
+    fix: The route names the fields that its request has, and the others stay.
+
+  - name: S77
+    title: A restarted ER/T keeps the precedence that an earlier health check has set
+    symptom: A host is healthy again, and its terminator stays failed, so it gets no dials while another host works.
+    preconditions:
+      - A health check has changed the cost or precedence of an ER/T's terminator.
+      - The router restarts, the host recovers meanwhile, and the terminator keeps its id.
+    source:
+      - at: ziti/controller/handler_edge_ctrl/create_tunnel_terminator_v2.go:118-125
+        what: A create leaves the cost and precedence of an existing terminator as they are.
+      - &changes
+        at: ziti/tunnel/health/health.go:87-101
+        what: A health check sends only what differs from the values that it last sent, or began with.
+    scenario: scenarios/suspects/S77.txt
+    shows: same-values
+    fix: Let the create of an ER/T give its values to an existing terminator, as that of an SDK does.
+
+  - name: S78
+    title: An older update of a terminator can be written last, and nobody notices
+    symptom: A terminator keeps a cost or precedence that its host has replaced, until the next update.
+    preconditions:
+      - A host updates its terminator twice, and the first update is delayed, as by a slow controller.
+    source:
+      - at: ziti/router/xgress_edge/accept.go:101-106
+        what: Each update of an SDK is handled in a goroutine of its own.
+      - at: ziti/controller/handler_edge_ctrl/common.go:652-659
+        what: An update has no sequence number, so the controller writes it whenever it comes, even after the router has given up.
+      - *changes
+    scenario: scenarios/suspects/S78.txt
+    shows: same-values
+    fix: >-
+      Controllers tell a router the values of a terminator when they change, and when it connects. If they differ from its own, the
+      router sends those again.
+    drawback: It needs a new control message, and overrules an operator who edits those values.
 
   # These were found by running OpenZiti's own code in virtual time. Their scenarios have the steps and the fixes.
 
