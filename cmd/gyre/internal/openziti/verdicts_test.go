@@ -201,7 +201,7 @@ func excuseIn(text string) string {
 }
 
 func TestManualHasEachRuleInOrderWithItsCommands(t *testing.T) {
-	page, err := os.ReadFile("../../../../docs/openziti/verdicts.md")
+	page, err := os.ReadFile("../../../../internal/ziti/campaign/judge/README.md")
 	check.Must(t, err)
 	var documented, want []string
 	for _, row := range regexp.MustCompile("(?m)^\\| `([a-z-]+)` \\| ([a-z, ]+) \\|").FindAllStringSubmatch(string(page), -1) {

@@ -32,11 +32,9 @@ With packages, fuzz is gyre test. In a package whose tests import simtest, it ru
 among those tests. A saved failure of a test stands for that test. Arguments after -- go to the test binaries.
 
 Without an argument, fuzz generates scenarios for the model of OpenZiti, and with a scenario of the model it varies that
-one. A violation in the newest release is known if the fix of a documented bug removes it (see gyre list suspects). If a
---known directory records how often that release fails (see gyre corpus baseline --help), whatever fails clearly more
-often is new. New findings are saved in --corpus. Those of the newest release are regression tests, which later searches
-replay; those of older releases count as known from then on. The findings do not depend on the number of workers.
-Ctrl-C ends the search once the current runs finish, and a second Ctrl-C immediately. --base needs a checkout of Gyre.
+one. docs/openziti/verdicts.md says which findings are known. New ones are saved in --corpus, and do not depend on the
+number of workers. Ctrl-C ends the search once the current runs finish, and a second Ctrl-C immediately.
+--base needs a checkout of Gyre.
 
 Exit codes: 0 nothing new, 1 new findings, 2 bad usage or input, 3 inconclusive (runs had no verdict, a program used
 something that is not simulated, or saved findings have lost their scenario), 4 internal error, 5 nondeterminism,

@@ -29,17 +29,17 @@ Failures with the same cause are one finding. Each finding of a test or of real 
 known (accepted with a reason), fixed, or stale (its file no longer fits the code). The exit code is 1 if one is still
 failing, or new. With --known, a finding of real programs is new unless those directories have it.
 
-A file of the model of OpenZiti is a regression test or a recording; - is standard input. A regression test fails while
-its bug exists, and is fixed once neither its seed nor the next eight show a bug that is not documented.
+A file of the model of OpenZiti is a regression test or a recording; - is standard input. corpus/README.md says when
+each of them passes.
 
 A recording shows a known bug, and its scenario must still violate its property. Replay also reports a changed trace or
 changed evidence, and shows the first trace line that differs. --update accepts such changes, but never weaker evidence
 or a property that now holds. What else its scenario violates now is a finding of its own.
 
-With --known, a finding is new unless those corpora have its cause, it belongs to a documented bug (see gyre fuzz
---help), or it is accepted. Use this to combine findings from several machines. --accept writes a reason into the files
-that have none. A file ending in .risen is a rate above the baseline that an earlier release has saved. It is new until
-its scenarios are within the baseline of --known again.
+With --known, a finding is new unless those corpora have its cause, it is known in a search (see
+docs/openziti/verdicts.md), or it is accepted. Use this to combine findings from several machines. --accept writes a
+reason into the files that have none. A file ending in .risen is a rate above the baseline that an earlier release has
+saved. It is new until its scenarios are within the baseline of --known again.
 
 If the scenario language has changed and a line is no longer valid, replay names it and runs the lines before it.
 

@@ -30,11 +30,7 @@ only one release, it runs in that one. SCENARIO is a built-in name (see gyre lis
 gyre fuzz has saved, or - for standard input.
 
 If neither the scenario nor a flag names a seed, it runs with ten, or fewer if it is large, and Gyre prints how often
-each version fails. The exit code is then that of seed 0 alone. With --seeds, every seed counts. An upgrade
-is advised only after Gyre has simulated it.
-
-If the scenario has expectations, the exit code says whether they are met. If it has none, or if --seed, --seeds, --set,
---events or --forks change the run, the exit code says whether a property was violated.
+each version fails. docs/openziti/writing-scenarios.md says how the seeds and the expectations decide the exit code.
 
 ` + command.ExitText,
 		Example: `  gyre run                       # a bug of OpenZiti, in every version

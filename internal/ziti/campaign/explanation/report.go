@@ -339,7 +339,7 @@ func (r *report) addEdit(f *Failure) {
 
 // nextStep says what to do about a failure, if an experiment has looked for its origin.
 func (f *Failure) nextStep() []string {
-	const page = "docs/openziti/open-bugs.md#judging-a-finding"
+	const page = "docs/openziti/red-night.md#judging-a-finding"
 	var text string
 	switch b := f.Blame; {
 	case b == nil:
