@@ -42,12 +42,15 @@ var suspects = []suspect{
 	{42, staleAnswer, "a leader that is behind its log confirms a terminator that is gone"},
 	{16, missing + " no-storm", "a router checks too early whether the leader is back, and so does not notice it"},
 	{32, missing + " " + staleAnswer, "a follower confirms a program's terminator that is gone"},
+	{68, delayed, "a program's create waits for minutes after a follower has tried to update a row that is gone"},
+	{69, missing + " " + leftOver, "a follower that cannot write refuses a program's terminator that exists"},
 	{3, missing, "a router never recreates a terminator that an operator has deleted"},
 	{55, missing + " stays-converged linearizable no-spin", "one program's lost permission ends the binds of others"},
 	{57, "no-spin", "a validation establishes a program's terminator, and the router does not tell the program"},
 	{56, delayed, "a router repeats a forwarded create at once, although the leader still has it"},
 	{64, storm + " " + leftOver, "a refused delete of a program's terminator is sent again at once"},
 	{11, storm + " " + leftOver, "a refused delete is sent again at once"},
+	{67, leftOver + " " + delayed, "the removal of a program's terminator waits for minutes if its channel is lost"},
 	{53, leftOver, "a router forgets a program's terminator that is no longer confirmed, and leaves its row"},
 	{5, leftOver, "a new leader does not know which terminators are still to be validated"},
 	{6, leftOver, "a restarted router makes new ids, and its old terminators stay"},
@@ -87,9 +90,6 @@ var suspects = []suspect{
 	{61, delayed, "a takeover loses a create that has not been sent yet"},
 	{62, leftOver, "a removal overtakes its create, or drops out of the queue"},
 	{63, "reachable", "a controller keeps choosing a terminator that is being closed"},
-	{67, leftOver + " " + delayed, "the removal of a program's terminator waits for minutes if its channel is lost"},
-	{68, delayed, "a program's create waits for minutes after a follower has tried to update a row that is gone"},
-	{69, missing + " " + leftOver, "a follower that cannot write refuses a program's terminator that exists"},
 	{73, "same-values", "a router loses a program's update of the cost or precedence"},
 	{74, "same-values", "a terminator that a bind takes over keeps the old cost, precedence and key"},
 	{75, "same-values", "a router creates a terminator again without the cost and precedence of its health check"},
@@ -118,6 +118,13 @@ func suspectsFor(p *plan.Plan, property string) (list []suspect) {
 // broaderFix returns the fix that avoids the situation in which that of s would act, or else that of s.
 func (s suspect) broaderFix() model.Switches {
 	return model.SwitchesOf(cmp.Or(map[model.Suspect]model.Suspect{12: 3, 19: 54, 33: 54, 57: 4}[s.id], s.id))
+}
+
+// followUps returns the fixes of the bugs that OpenZiti's fix of s has brought. They act only together with that.
+func (s suspect) followUps() model.Switches {
+	return model.SwitchesOf(map[model.Suspect][]model.Switch{
+		32: {model.Suspect(68), model.Suspect(69)}, 66: {model.Suspect(67)},
+	}[s.id]...)
 }
 
 // Named returns the bug with a name, or the zero Bug if there is none. The name may be that of a documented bug of

@@ -24,7 +24,8 @@ var ForLabel = Proof{Effort: trial.Once}
 type cause struct {
 	name string
 	removal
-	broader model.Switches // the fix that can keep its own from acting
+	broader   model.Switches // the fix that can keep its own from acting
+	followUps model.Switches // the fixes without which its own would only trade it for another bug
 }
 
 // causes returns those of the causes in all that can explain a violation, the preferred name first.
@@ -34,7 +35,8 @@ func (e *experiment) causes(property string, all removal) (list []cause) {
 	}
 	for _, s := range suspectsFor(e.failed.Plan, property) {
 		if all.switches.Has(s.id) {
-			list = append(list, cause{s.id.String(), removal{switches: model.SwitchesOf(s.id)}, s.broaderFix()})
+			own := removal{switches: model.SwitchesOf(s.id)}
+			list = append(list, cause{s.id.String(), own, s.broaderFix(), s.followUps().Intersect(all.switches)})
 		}
 	}
 	for _, row := range model.ClientCatalogue() {
@@ -89,7 +91,8 @@ func (e *experiment) minimize(property string, all removal) []cause {
 	// user's registry need not work with all fixes.
 	for _, c := range causes {
 		isLikely := hasActed(c.switches, all) || hasActed(c.broader, all) || e.budget.Registry != nil
-		if isLikely && e.holds(property, c.removal, e.proof.Effort) && hasActed(c.switches, c.removal) {
+		whole := c.plus(removal{switches: c.followUps})
+		if isLikely && e.holds(property, whole, e.proof.Effort) && hasActed(c.switches, whole) {
 			return []cause{c}
 		}
 	}
