@@ -54,17 +54,13 @@ func (r *reference) addCommand(c *cobra.Command) {
 	}
 	synopsis := c.Parent().CommandPath() + " " + c.Use
 	fmt.Fprintf(r, "\n## %s\n\n`%s`: %s.\n", c.CommandPath(), synopsis, escapeMarkdown(c.Short))
-	for _, g := range verb.FlagGroups(c) {
-		r.addFlags(c.CommandPath(), g)
-	}
+	r.addFlags(c.CommandPath(), verb.FlagGroups(c))
 	if c.Name() == "list" || c.Name() == "completion" { // Their subcommands differ only in what they print.
 		fmt.Fprint(r, "\n| subcommand | effect |\n|---|---|\n")
 		for _, sub := range c.Commands() {
 			fmt.Fprintf(r, "| `%s` | %s |\n", sub.Use, escapeMarkdown(sub.Short))
 		}
-		for _, g := range verb.FlagGroups(c.Commands()[0]) {
-			r.addFlags(c.CommandPath(), g)
-		}
+		r.addFlags(c.CommandPath(), verb.FlagGroups(c.Commands()[0]))
 		return
 	}
 	for _, sub := range c.Commands() {
@@ -72,27 +68,36 @@ func (r *reference) addCommand(c *cobra.Command) {
 	}
 }
 
-// addFlags describes a group of flags. Of those that an earlier command has with the same text, it gives only the names.
-func (r *reference) addFlags(command string, g verb.FlagGroup) {
-	var rows, earlier []string
+// addFlags writes a table for each group of flags. The flags that an earlier command has with the same text follow in
+// one table, which has only their names.
+func (r *reference) addFlags(command string, groups []verb.FlagGroup) {
+	var earlier []string
 	repeated := map[string][]string{}
-	g.Flags.VisitAll(func(f *pflag.Flag) {
-		row := flagRow(f)
-		other, isRepeated := r.firstWith[row]
-		if !isRepeated {
-			r.firstWith[row], rows = command, append(rows, row)
-			return
+	for _, g := range groups {
+		var rows []string
+		g.Flags.VisitAll(func(f *pflag.Flag) {
+			row := flagRow(f)
+			other, isRepeated := r.firstWith[row]
+			if !isRepeated {
+				r.firstWith[row], rows = command, append(rows, row)
+				return
+			}
+			if repeated[other] == nil {
+				earlier = append(earlier, other)
+			}
+			repeated[other] = append(repeated[other], "`--"+f.Name+"`")
+		})
+		if len(rows) > 0 {
+			fmt.Fprintf(r, "\n| %s | meaning |\n|---|---|\n%s", g.Heading(), strings.Join(rows, ""))
 		}
-		if repeated[other] == nil {
-			earlier = append(earlier, other)
-		}
-		repeated[other] = append(repeated[other], "`--"+f.Name+"`")
-	})
-	for _, other := range earlier {
-		rows = append(rows, fmt.Sprintf("| %s | as in [%s](#%s) |\n", strings.Join(repeated[other], ", "), other,
-			strings.ReplaceAll(other, " ", "-")))
 	}
-	fmt.Fprintf(r, "\n| %s | meaning |\n|---|---|\n%s", g.Heading(), strings.Join(rows, ""))
+	if len(earlier) > 0 {
+		fmt.Fprint(r, "\n| Shared flags | as in |\n|---|---|\n")
+	}
+	for _, other := range earlier {
+		anchor := strings.ReplaceAll(other, " ", "-")
+		fmt.Fprintf(r, "| %s | [%s](#%s) |\n", strings.Join(repeated[other], ", "), other, anchor)
+	}
 }
 
 func flagRow(f *pflag.Flag) string {
