@@ -1,8 +1,3 @@
-// Package view keeps the state of a cluster while a run happens: the policies and rows according to the log, the
-// registries and channels according to the routers' notes, who leads, and which services clients can reach.
-//
-// The checker, the gauge and everything that explains or shows a run ask a View. A View is a sim.Observer. It does
-// constant work for each event, allocates nothing in steady state, and calls Changed after each change of a place.
 package view
 
 import (

@@ -1,4 +1,3 @@
-// Package bound computes from a cluster's timeouts how long its recovery may take.
 package bound
 
 import (

@@ -1,5 +1,3 @@
-// Package cause finds out whether the system reacts to itself: it follows the decision to delete a row back, step by
-// step, to the create of that row.
 package cause
 
 import (

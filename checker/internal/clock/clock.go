@@ -1,5 +1,3 @@
-// Package clock says since when the scenario has left some terminators in peace. Every deadline of the checker counts
-// from that time.
 package clock
 
 import (

@@ -1,4 +1,3 @@
-// Package lasso proves that a spin never ends, by finding a state of the world that repeats.
 package lasso
 
 import (
