@@ -781,7 +781,7 @@ bugs:
         what: A follower gives up after five seconds and answers busy, so the router repeats the create.
       - at: ziti/controller/handler_peer_ctrl/command.go:137-150
         what: The leader applies every queued write, however long it has waited.
-    scenario: scenarios/suspects/S45-late-copies.txt
+    scenario: scenarios/suspects/S45-copies-despite-backoff.txt
     shows: linearizable
 
   - name: S46
@@ -864,7 +864,7 @@ bugs:
     source:
       - at: ziti/router/xgress_edge/hosted.go:915-926
         what: The router removes the terminator, but closes neither the bind nor the connection.
-    scenario: scenarios/suspects/S51-silent-removal.txt
+    scenario: scenarios/suspects/S51-silent-after-bind.txt
     shows: no-missing
 
   - name: S52
@@ -1203,7 +1203,9 @@ bugs:
     versions: It came with the fix of S32. Before, the follower confirmed the terminator from its own database.
     scenario: scenarios/suspects/S69.txt
     shows: reachable
-    fix: If the cluster is read-only, confirm the terminator without a write.
+    fix: >-
+      If the cluster has been read-only for five seconds, and no value has changed, a follower that has applied its log confirms the
+      terminator without a write. Otherwise it does not answer, so that the router counts no refusal.
 
   - name: S73
     fixed-after: *pre2
@@ -1256,26 +1258,13 @@ bugs:
     shows: same-values
     fix: The router records the values of each update, and every later create carries them.
 
-  - name: S76
-    fixed-after: *pre2
-    title: A PUT of a terminator erases its peer data
-    symptom: After an operator has replaced a program's terminator through the API, clients no longer get the host's key.
-    preconditions:
-      - An operator or a script sends a PUT for the terminator of a program. No fault is needed.
-    source:
-      - at: ziti/controller/internal/routes/terminator_router.go:99-103
-        what: The route passes no list of fields, so those that a request cannot carry are overwritten too.
-    facts: [{id: S76}]
-    scenario: scenarios/suspects/S76.txt
-    shows: same-values
-    fix: The route names the fields that its request has, and the others stay.
-
   - name: S77
     title: A restarted ER/T keeps the precedence that an earlier health check has set
     symptom: A host is healthy again, and its terminator stays failed, so it gets no dials while another host works.
     preconditions:
       - A health check has changed the cost or precedence of an ER/T's terminator.
-      - The router restarts, the host recovers meanwhile, and the terminator keeps its id.
+      - The router restarts, and the host recovers meanwhile.
+      - The terminator keeps its id. S06 prevents that at present, so fixing S06 brings this bug back.
     source:
       - at: ziti/controller/handler_edge_ctrl/create_tunnel_terminator_v2.go:118-125
         what: A create leaves the cost and precedence of an existing terminator as they are.
@@ -1302,7 +1291,26 @@ bugs:
     fix: >-
       Controllers tell a router the values of a terminator when they change, and when it connects. If they differ from its own, the
       router sends those again.
-    drawback: It needs a new control message, and overrules an operator who edits those values.
+    drawback: It needs a new control message.
+
+  - name: S79
+    title: A router holds back an SDK's updates for ever if the answer to the create was lost
+    symptom: A program changes its cost or precedence, and its terminator keeps the old values.
+    preconditions:
+      - The answer to the create of a program's terminator is lost, as when the control channel breaks.
+      - A validation then establishes the terminator, so the router does not repeat the create.
+    source:
+      - at: ziti/router/xgress_edge/hosted.go:1657-1689
+        what: A validation establishes the terminator, and leaves its create outstanding.
+      - at: ziti/router/xgress_edge/listener.go:1665-1671
+        what: While a create is outstanding, an update is only recorded, for the create that is to follow its answer.
+      - at: ziti/router/xgress_edge/hosted.go:966-983
+        what: The scan passes over established terminators.
+    facts: [{id: S79}]
+    versions: It came with the fix of S73.
+    scenario: scenarios/suspects/S79.txt
+    shows: same-values
+    fix: Do not let the new values of an established terminator wait for the answer to its create.
 
   # These were found by running OpenZiti's own code in virtual time. Their scenarios have the steps and the fixes.
 
