@@ -312,7 +312,9 @@ func fixesIn(version string) (fixes Switches) {
 		if f.In != "ziti" || !f.HasFix(version) {
 			continue
 		}
-		isItsFix := func(row SwitchInfo) bool { return row.Kind == SuspectFix && row.Name == f.ID }
+		isItsFix := func(row SwitchInfo) bool {
+			return row.Kind == SuspectFix && row.Name == f.ID || row.Switch == OrderedEvents && row.fact == f.ID
+		}
 		if i := slices.IndexFunc(switchTable, isItsFix); i >= 0 {
 			fixes.add(switchTable[i].Switch.position())
 		}

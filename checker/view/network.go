@@ -56,6 +56,8 @@ type network struct {
 	halfOpenedAt map[[2]sim.NodeID]sim.Time
 	// keepAlive is set if routers drop the terminators of a program from which they are partitioned.
 	keepAlive bool
+	// listsAreSaved is set if a router keeps its list of members through a restart.
+	listsAreSaved bool
 	// issuers maps the index of a listener with a legacy session to the position of its issuer in ctls.
 	issuers map[uint16]int
 }
@@ -79,7 +81,7 @@ type fault struct {
 
 func newNetwork(cfg *model.Config) network {
 	x := network{members: 1<<len(cfg.Controllers) - 1, paused: map[sim.NodeID]bool{}, links: map[[2]sim.NodeID]linkState{},
-		faults: map[fault]bool{}, keepAlive: cfg.Params.KeepAlive > 0}
+		faults: map[fault]bool{}, keepAlive: cfg.Params.KeepAlive > 0, listsAreSaved: !cfg.UpToRevision6}
 	x.ctls = append(append(x.ctls, cfg.Controllers...), cfg.Spares...)
 	x.issuers, x.faultsIn, x.killed = map[uint16]int{}, map[scope.Scope]int{}, map[sim.NodeID]bool{}
 	x.lag, x.load, x.founders = map[sim.NodeID]sim.Duration{}, map[sim.NodeID]int{}, len(cfg.Controllers)
@@ -251,13 +253,23 @@ func (v *View) Outside(at sim.Time, e sim.Outside) {
 		net.load[e.Node], staysInForce = e.Count, e.Count > 1
 	case sim.Wiped:
 		v.calls.wiped |= net.bitOf(e.Node)
-	case sim.Started, sim.CrashArmed, sim.Cloned, sim.LinkBroken, sim.DatagramLost: // Nothing of these lasts.
+		v.loseSavedList(e.Node)
+	case sim.Cloned:
+		v.loseSavedList(e.Node)
+	case sim.Started, sim.CrashArmed, sim.LinkBroken, sim.DatagramLost: // Nothing of these lasts.
 	}
 
 	v.disturbStores(e.Node, e.Peer)
 	v.setFault(f, staysInForce)
 	if e.Peer != 0 {
 		v.linkChanged(e.Node, e.Peer)
+	}
+}
+
+// loseSavedList handles the loss of a node's disk. A router is left with the controllers of its configuration.
+func (v *View) loseSavedList(node sim.NodeID) {
+	if i := v.Router(node); i >= 0 && v.net.listsAreSaved {
+		v.Routers[i].known &= 1<<v.net.founders - 1
 	}
 }
 
@@ -274,8 +286,13 @@ func (v *View) Told(node sim.NodeID, m *model.Msg) {
 		return
 	case model.OpConnect, model.OpDisconnect:
 		if i := v.Router(node); i >= 0 {
-			v.Routers[i].setKnown(net.bitOf(m.Peer), m.Kind == model.OpConnect)
-			v.Routers[i].forgotten.put(net.bitOf(m.Peer), m.Kind == model.OpDisconnect)
+			r, retired := &v.Routers[i], v.Routers[i].retired
+			r.setKnown(net.bitOf(m.Peer), m.Kind == model.OpConnect)
+			// At its start a router is told of its configuration, which does not undo a list of members that it has saved.
+			if v.Now == r.bootedAt && net.listsAreSaved {
+				r.retired = retired
+			}
+			r.forgotten.put(net.bitOf(m.Peer), m.Kind == model.OpDisconnect)
 			v.updateRoutableFrom(i)
 		}
 	case model.OpMember:

@@ -18,7 +18,12 @@ func (v *View) Boot(node sim.NodeID) {
 	}
 	if i := v.Router(node); i >= 0 {
 		r := &v.Routers[i]
-		r.Up, r.known = true, 0 // a new process knows the controllers that it is told of
+		r.Up, r.bootedAt = true, v.Now
+		// A new process is told of the first members. Those that have joined since are in the list that it has saved.
+		r.known &^= 1<<v.net.founders - 1
+		if !v.net.listsAreSaved {
+			r.known = 0
+		}
 		v.updateCutOff(r)
 		for _, i := range r.places {
 			v.placeChanged(i)

@@ -74,6 +74,7 @@ type Router struct {
 	everKnown    controllers // that it has ever known, or could have learnt of
 	known        controllers // and was not told to forget
 	forgotten    controllers // that the operator has told it to forget
+	bootedAt     sim.Time
 	retired      controllers // known ones that have left the cluster since, which makes a router drop them
 	routableFrom controllers // that can lead a call to it
 

@@ -37,7 +37,7 @@ type target struct {
 func (c *controller) selectTerminator(call pendingCall) {
 	targets, someOffline := c.targetsOf(&call)
 	if len(targets) > 0 {
-		call.target = c.cheapest(targets)
+		call.target = c.cheapest(c.preferUsable(targets))
 	}
 	switch {
 	case len(targets) > 0 && c.channel(call.router).connected():
@@ -138,6 +138,9 @@ func (c *controller) endAttempt(call pendingCall, code model.Code) {
 // the cheapest, unless its router does not know it: OpenZiti has deleted such a terminator before it selects again.
 func (c *controller) avoidTarget(call *pendingCall, code model.Code) {
 	c.changeCost(call.target, costOfFailure)
+	if code == model.NotFound || code == model.Unusable {
+		c.markUnusable(call.target)
+	}
 	if code == model.NotFound || c.cfg.UpToRevision5 {
 		call.excluded = call.term
 	}

@@ -104,3 +104,24 @@ func TestSecondAttemptTakesTheSameTerminatorIfItIsStillTheCheapest(t *testing.T)
 		}
 	}
 }
+
+func TestUnusableTerminatorIsAvoidedForAMinute(t *testing.T) {
+	c := newCaller(t, model.Ziti210, "")
+	c.c.cfg.SetSwitches(model.SwitchesOf(fixAvoidUnusable))
+	c.dial()
+	c.answer(model.Unusable)
+	c.answer(model.Failed)
+	for range 3 { // These failures make the other terminator the dearer one.
+		c.dial()
+		c.wantRoute("while the mark lasts", c.second)
+		c.answer(model.Failed)
+		c.answer(model.Failed)
+	}
+	c.expire(timerDeadline, unusableFor)
+	c.dial()
+	c.wantRoute("after a minute", c.first)
+	c.answer(model.Unusable)
+	c.answer(model.Unusable)
+	c.dial()
+	c.wantRoute("if both have a mark", c.first)
+}

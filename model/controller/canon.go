@@ -25,6 +25,9 @@ func (c *controller) Canon(v *sim.Canon) {
 		v.Count("commands", c.lastCommandIndex, c.db.applied)
 	}
 	c.members.Canon(v)
+	if old := c.lists.loaded.list; old != nil {
+		old.Canon(v)
+	}
 	c.db.canon(v, c)
 	if c.db.ideal { // Only the baseline algorithm compares terminators with policies.
 		v.Flag("audit", c.audit.armed)

@@ -49,6 +49,7 @@ type controller struct {
 	silenceAt        sim.Time  // when timerSilence fires; Never if it is not armed
 	members          *model.NodeList
 	confIndex        uint64
+	lists            memberLists
 	lastCommandIndex uint64 // index of the newest entry with a command, as far as known
 	appliedTerm      uint64 // raft term of the last entry that this process has applied
 	isLeader         bool
@@ -60,6 +61,7 @@ type controller struct {
 	preUpgradeTokens []model.Token // of programs, from before an upgrade
 	pendingDials     []pendingCall // in the order of their deadlines
 	failureCosts     []failureCost
+	unusable         []unusableMark // only with the fix for S63
 	audit            audit
 	models           []routerModel // in the order of cfg.Routers
 	stamp            modelStamp
@@ -181,6 +183,7 @@ func (c *controller) Step(now sim.Time, in *sim.Input[model.Msg], out *sim.Outbo
 		c.handleClockStep()
 	}
 	c.drainCompletions()
+	c.catchUpMembers()
 	c.armDeadline()
 	c.out = nil
 }
@@ -197,9 +200,7 @@ func (c *controller) boot(bootCount uint32, disk *sim.Disk[model.Msg]) {
 	c.bootValidator()
 	c.bootGossip()
 	c.log.Boot(c.now, disk, bootCount, c.out)
-	if c.restartRaisesIndex() {
-		c.confIndex = max(c.confIndex, c.db.applied)
-	}
+	c.loadMembers(disk)
 	c.stampModels()
 	c.bootMesh() // the log has reported the members by now
 	c.booted = true

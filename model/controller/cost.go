@@ -109,4 +109,5 @@ func (c *controller) canonCalls(v *sim.Canon) {
 		v.Ref("failed", model.ClassTerm, uint64(f.term))
 		v.Int("cost", f.cost)
 	}
+	c.canonUnusable(v)
 }

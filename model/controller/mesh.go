@@ -287,7 +287,7 @@ func (c *controller) takeUpLeadership() {
 	}
 	for i := range c.channels {
 		ch := &c.channels[i]
-		c.send(ch, model.Msg{Kind: model.LeaderIs, Peer: c.self})
+		c.send(ch, model.Msg{Kind: model.LeaderIs, Peer: c.self, Aux: c.claimedTerm()})
 		// With an optional fix, a new leader asks each router whether it still hosts its terminators.
 		hasTerminators := c.db.router(ch.router).count > 0
 		if ch.connected() && hasTerminators && c.applies(fixValidateOnElection) {
@@ -308,13 +308,6 @@ func (c *controller) MembersChanged(index uint64, voters, learners []sim.NodeID)
 	for i := range c.channels {
 		c.sendAddresses(&c.channels[i])
 	}
-}
-
-// restartRaisesIndex reports whether a restart gives the list of members the index of the last applied entry, because
-// the database does not have the index of the list (loadServers in controller/raft/fsm.go, since f147fc6b9). The list
-// then seems newer than the same list from a leader that has kept running (S46).
-func (c *controller) restartRaisesIndex() bool {
-	return c.profile.listIndex != byCommand && c.release != model.Reference && !c.cfg.Standalone && !c.cfg.UpToRevision5
 }
 
 // recordPeerState makes the write by which a leader records that a peer has connected or disconnected

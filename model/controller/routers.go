@@ -135,6 +135,10 @@ func (c *controller) handleRouterMessage(ch *channel, conn sim.ConnID, m model.M
 	case model.Heartbeat:
 		c.out.Send(conn, model.Msg{Kind: model.HeartbeatReply, Req: m.Req})
 	case model.HeartbeatReply: // Updating lastHeard was all there is to do.
+	case model.ListMembers:
+		if c.profile.listIndex == withLead { // Older releases have no handler for it.
+			c.sendAddresses(ch)
+		}
 	case model.ValidateReply:
 		// Newer releases give the reply to the validation loop, and older ones to a handler that deletes at once.
 		if c.profile.queuesDeletes {
@@ -153,6 +157,9 @@ func (c *controller) handleRouterMessage(ch *channel, conn sim.ConnID, m model.M
 
 // reply answers a request over the connection on which it came. If that connection has ended, the answer is lost.
 func (c *controller) reply(m *model.Msg, answer model.Msg) {
+	if answer.Kind == model.CreateReply && answer.Code == model.OK {
+		c.clearUnusable(answer.Term)
+	}
 	ch := c.channel(m.Router)
 	if ch != nil && ch.connected() && ch.conn == arrivalConn(m) {
 		c.send(ch, answer)
@@ -201,45 +208,6 @@ func (c *controller) flushBacklogs() {
 	if c.backlogLen > 0 {
 		c.out.Arm(timerBacklog, backlogRetry)
 	}
-}
-
-// sendInitialAddresses sends a newly connected router the list of controllers. The OpenZiti release decides what the
-// list's version (Index) is: the log index of the newest command (byCommand), or of the last membership change
-// (byMembers). Releases with the mode withLead send the same message as after a membership change, which also says
-// whether this controller is the leader.
-func (c *controller) sendInitialAddresses(ch *channel) {
-	if c.cfg.Standalone && c.cfg.Release < model.ZitiGossip {
-		// Without raft OpenZiti sends no list, so its routers never learn of a leader (NewController in
-		// controller/controller.go). This message only completes the handshake.
-		c.send(ch, model.Msg{Kind: model.CtrlAddresses, Body: c.members})
-		return
-	}
-	switch c.profile.listIndex {
-	case byCommand:
-		m := model.Msg{Kind: model.CtrlAddresses, Index: c.lastCommandIndex, Body: c.members}
-		upgraded := c.cfg.From != 0 // From is the release that this node ran before
-		// With bug ziti#2692, the database of the old release has no members, so an empty list is sent as the full one.
-		if upgraded && c.cfg.Has("ziti-2692") {
-			m.Body, m.Flags = &model.NodeList{}, model.Full
-		}
-		c.send(ch, m)
-	case byMembers:
-		c.send(ch, model.Msg{Kind: model.CtrlAddresses, Index: c.confIndex, Body: c.members})
-	case withLead:
-		c.sendAddresses(ch)
-	}
-}
-
-// sendAddresses sends the list of controllers (controller/controller.go, ClusterMembersChanged; all releases).
-func (c *controller) sendAddresses(ch *channel) {
-	m := model.Msg{Kind: model.CtrlAddresses, Index: c.confIndex, Body: c.members}
-	if c.log.IsLeader() {
-		m.Flags = model.IsLeader
-	}
-	if c.gossip != nil {
-		m.Aux = 1
-	}
-	c.send(ch, m)
 }
 
 // silentAt returns when a channel will be closed if it stays silent. That is never earlier than twice the timeout

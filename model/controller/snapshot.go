@@ -18,6 +18,7 @@ type snapshot struct {
 	fences  []fenced // ascending by id
 	drained drainedSet
 	notices []deleteNotice
+	members savedMembers
 }
 
 // Canon implements sim.Canonical. It writes the snapshot's rows and policies to a state fingerprint. A trace shows
@@ -50,7 +51,7 @@ func (s *snapshot) Canon(c *sim.Canon) {
 func (c *controller) Snapshot() raftlog.Snapshot {
 	d := &c.db
 	s := &snapshot{applied: d.applied, touched: slices.Clone(d.serviceEdits), fences: d.fences.list(), drained: d.drained}
-	s.notices = slices.Clone(c.notices)
+	s.notices, s.members = slices.Clone(c.notices), c.membersOfSnapshot()
 	s.rows = make([]row, 0, len(d.rowByTerm))
 	for i := range d.byRouter {
 		stored := d.byRouter[i]
@@ -166,6 +167,7 @@ func (c *controller) rebuildDB(snap *snapshot) {
 	c.installFences(snap.fences)    // the fencing tokens of the reference algorithm
 	database.drained = snap.drained // the terminators that clients are to choose last
 	c.saveDrained(database.drained)
+	c.saveMembers(snap.members)
 	c.installNotices(snap.notices) // the deletes by operators that routers are told of
 }
 

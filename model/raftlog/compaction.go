@@ -45,11 +45,19 @@ func (l *replica) maybeSnapshot() {
 	}
 }
 
+// A snapshotWatcher is a Host that wants to know when its state would be the one that lagging followers are sent.
+type snapshotWatcher interface {
+	SnapshotTaken()
+}
+
 // takeSnapshot drops the applied entries, except for those near the end of the log (compactLogsWithTrailing).
 func (l *replica) takeSnapshot() {
 	l.snapshots.index = l.disk.applied
 	if keep := l.trailingLogs(); l.disk.last() > keep {
 		l.compact(min(l.disk.applied, l.disk.last()-keep))
+		if host, ok := l.host.(snapshotWatcher); ok {
+			host.SnapshotTaken()
+		}
 	}
 }
 

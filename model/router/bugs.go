@@ -8,8 +8,8 @@ import (
 	"gyre/sim"
 )
 
-// timerDelayed is the timer for delayed actions: those of catalogued bugs, of Params.StartLook and of client
-// dials. Without these it is never armed.
+// timerDelayed is the timer for delayed actions: those of catalogued bugs, of Params.StartLook, of client
+// dials and of the list of members. Without these it is never armed.
 const timerDelayed sim.TimerID = 0
 
 type delayedAction struct {
@@ -27,6 +27,8 @@ const (
 	actionValidateSessions                       // before v2.0.0: a controller is asked about the sessions of SDKs
 	actionDialTimeout                            // a program has not answered a call
 	actionLateDisconnect                         // B56: the goroutine that reports a lost connection gets to run
+	actionDialSaved                              // the controllers of the endpoints file are dialled
+	actionAskForMembers                          // the request for the leader's list is repeated
 )
 
 // Durations that the bugs use.
@@ -74,6 +76,10 @@ func (r *Router) runDelayedActions() {
 			r.edge.finishDials(model.Timeout, func(dial pendingDial) bool { return dial.until <= r.now })
 		case actionLateDisconnect:
 			r.deferEvent(channelEvent{hosting.Disconnected, action.ctrl})
+		case actionDialSaved:
+			r.connectListed()
+		case actionAskForMembers:
+			r.askForLeaderList()
 		// Bug B46: the router exits if it has no controller at the end of its startup timeout.
 		case actionStartupCheck:
 			if r.connections() == 0 {

@@ -8,6 +8,9 @@ import (
 	"gyre/sim"
 )
 
+// fixReportUnusable is OpenZiti's fix of the answer to a call that meets a closing terminator.
+const fixReportUnusable model.Suspect = 63
+
 // pendingDial is a client's dial that waits for the answer of the hosting program.
 type pendingDial struct {
 	number uint64
@@ -27,7 +30,11 @@ type binder interface {
 func (r *Router) handleRoute(ch *channel, m *model.Msg) {
 	answer := model.Msg{Kind: model.RouteReply, Req: m.Req, Term: m.Term, Code: model.NotFound}
 	r.offerID(m.Term, hosting.Key{Service: m.Service, Index: m.N})
-	if !r.hasLiveTerminator(m.Term) {
+	state := r.stateOf(m.Term)
+	// OpenZiti knows a terminator until its removal is confirmed (Dial in dialer.go of router/xgress_edge and
+	// router/xgress_edge_tunnel).
+	deniesClosing := r.cfg.UpToRevision6 || r.cfg.Release >= model.Reference
+	if state == model.Absent || state == model.Deleting && deniesClosing {
 		if !m.Term.SDK() && r.awaitsModel() || r.lacksPolicy(m.Service, m.N, m.Index) {
 			answer.Code = model.Failed // The controller keeps the row.
 		} else {
@@ -36,20 +43,31 @@ func (r *Router) handleRoute(ch *channel, m *model.Msg) {
 		r.transmit(ch, answer)
 		return
 	}
-	answer.Code = model.OK
 	// Only the registry of SDK terminators knows the connection to the hosting application.
-	if binds, ok := r.edge.registry.(binder); ok && m.Term.SDK() {
+	binds, isBound := r.edge.registry.(binder)
+	isBound = isBound && m.Term.SDK()
+	isProgramGone := isBound && !deniesClosing && !r.edge.isOpen(binds.BindOf(m.Term).Conn)
+	switch {
+	case (state == model.Deleting || isProgramGone) && r.applies(fixReportUnusable): // lookupHost, bdf8a698d
+		answer.Code = model.Unusable
+	case isProgramGone:
+		answer.Code = model.Failed
+	case isBound:
+		answer.Code = model.OK
 		r.edge.dialSDK(binds.BindOf(m.Term), ch.ctrl, answer)
 		return
+	default: // The router dials the server of its own terminator, even if that is closing.
+		answer.Code = model.OK
 	}
 	r.transmit(ch, answer)
 }
 
-// hasLiveTerminator reports whether the router, or an SDK through it, hosts a terminator that is not being deleted.
-func (r *Router) hasLiveTerminator(term model.TermID) (found bool) {
+// stateOf returns the state of a terminator that the router, or an SDK through it, hosts. One that is being deleted
+// counts only if no other has its id.
+func (r *Router) stateOf(term model.TermID) (found model.State) {
 	visit := func(id model.TermID, _ hosting.Key, state model.State) {
-		if id == term && state != model.Deleting {
-			found = true
+		if id == term && (found == model.Absent || found == model.Deleting) {
+			found = state
 		}
 	}
 	r.registry.Entries(visit)

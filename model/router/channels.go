@@ -35,6 +35,7 @@ type channel struct {
 	lastDial uint64     // number of the latest dial; answers to earlier ones are stale
 
 	registered      bool
+	listed          bool   // the router's own list of members, which it saves, has the controller
 	unlisted        bool   // the latest list of the cluster's members lacks the controller
 	gossips         bool   // the controller runs ziti-gossip, and so does this router
 	gossipReady     bool   // the controller has received the epoch over this connection
@@ -191,7 +192,8 @@ func (r *Router) resumeChannel(ch *channel) {
 // a real cluster show this in 4 of 14 cases. See Add in router/env/ctrls.go and UnderlayAdded in
 // common/ctrlchan/channel.go, 804f55abb.
 func (r *Router) notifyChannelAdded(ch *channel) {
-	canRace := r.profile.backgroundEvents && ch.ctrl == r.leader
+	waitsInQueue := len(r.queuedEvents) > 0 && !r.cfg.UpToRevision6
+	canRace := r.profile.backgroundEvents && ch.ctrl == r.leader && !waitsInQueue
 	listenerRunsEarly := canRace && r.raceRNG.Below(7) < 2 // 2 of 7, as in the recordings
 	if listenerRunsEarly && !r.applies(fixNotifyWhenConnected) {
 		// Deliver the event while the channel looks as if it were not connected yet.
@@ -224,6 +226,11 @@ func (r *Router) handleDisconnect(conn sim.ConnID, from sim.NodeID) {
 		r.dialFailed(ch)
 		return
 	}
+	r.redialLost(ch)
+}
+
+// redialLost reports that a channel has lost its connection, and dials again. The channel stays registered.
+func (r *Router) redialLost(ch *channel) {
 	ch.lostAt = r.now
 	ch.redial.lost(r.params)
 	r.noteChannel(ch, false) // Tell observers that the channel is down.
@@ -233,12 +240,19 @@ func (r *Router) handleDisconnect(conn sim.ConnID, from sim.NodeID) {
 }
 
 // closeSilent closes a channel whose controller has not answered heartbeats for too long, and ends its registration
-// (ziti#4247).
+// (ziti#4247). The router dials again only if it has an address for the controller's id (handleChannelClose in
+// router/env/ctrls.go). That comes from a list of members, which a standalone controller never sends. With the fix for
+// S59 it also comes from the dial that has reached the controller (learnControllerDetail, 9c3c9033b).
 func (r *Router) closeSilent(ch *channel) {
 	up := ch.connected()
 	ch.lastDial++
 	r.closeConn(ch)
 	r.dropChannel(ch, up, true)
+	if r.profile.dialsByID && !ch.listed && !r.applies(fixReconnectSilent) {
+		ch.phase = phaseUnwanted
+		r.out.Disarm(ch.dialTimer())
+		return
+	}
 	ch.redial.reset(r.params)
 	r.redialAfter(ch, r.params.RedialDelay)
 }
@@ -333,6 +347,9 @@ func (ch *channel) canon(c *sim.Canon, r *Router) {
 	c.Node("ctrl", ch.ctrl)
 	c.Int("phase", int64(ch.phase))
 	c.Flag("barred", ch.removedByOperator)
+	if !r.cfg.UpToRevision6 {
+		c.Flag("listed", ch.listed)
+	}
 	ch.redial.canon(c, r)
 	ch.refusals.canon(c, r.now)
 	c.Same(func(c *sim.Canon) {

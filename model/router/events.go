@@ -14,7 +14,7 @@ type channelEvent struct {
 
 // postEvent hands an event to the listener without waiting for it (notifyOfChange in router/env/ctrls.go). At 804f55abb
 // each event gets a goroutine of its own, so a later one may overtake it. With upstream's fix the events wait in one
-// queue, and a single goroutine delivers them (router/env/ctrl_event_queue.go, 117f1aa10).
+// queue, and a single goroutine delivers them (router/env/ctrl_event_queue.go, 64e8910a8).
 func (r *Router) postEvent(e channelEvent) {
 	if r.has(fixOrdersEvents) {
 		r.queuedEvents = append(r.queuedEvents, e)

@@ -5,6 +5,9 @@ import (
 	"gyre/sim"
 )
 
+// fixReconnectSilent is OpenZiti's fix of what a router does about a silent controller.
+const fixReconnectSilent model.Suspect = 59
+
 // heartbeat is the heartbeat state of a registered channel (channel's heartbeater.go, router/env/ctrl.go).
 //
 // OpenZiti checks the channel every HeartbeatCheck. Each check sends a heartbeat if the last one was sent more
@@ -21,10 +24,14 @@ type heartbeat struct {
 	latency      sim.Duration
 	unresponsive bool
 	nextCheck    sim.Time // the check that the timer is armed for, or longAgo
+	reconnected  sim.Time // when silence made the router reconnect, or longAgo if a reply has come since
 }
 
+// silentSince returns the time from which the present stage of silence is measured.
+func (b *heartbeat) silentSince() sim.Time { return max(b.lastAnswered, b.reconnected) }
+
 func (b *heartbeat) begin(now sim.Time) {
-	*b = heartbeat{started: now, lastSent: longAgo, lastAnswered: now, nextCheck: longAgo}
+	*b = heartbeat{started: now, lastSent: longAgo, lastAnswered: now, nextCheck: longAgo, reconnected: longAgo}
 }
 
 // Heartbeats returns the timers that send heartbeats or wait for them, given the number of controllers with spares.
@@ -112,14 +119,14 @@ func (r *Router) nextEffectiveCheck(ch *channel) sim.Time {
 		next = min(next, firstCheckAfter(replyOverdue))
 	}
 	if r.profile.closesSilent {
-		silentTooLong := state.lastAnswered.Add(r.params.CloseSilent)
+		silentTooLong := state.silentSince().Add(r.params.CloseSilent)
 		next = min(next, firstCheckAfter(silentTooLong))
 	}
 	return next
 }
 
 // runHeartbeatCheck performs a channel's periodic check. It updates whether the controller counts as responsive,
-// closes the channel if it has been silent too long, and sends a heartbeat if one is due.
+// acts if the channel has been silent too long, and sends a heartbeat if one is due.
 func (r *Router) runHeartbeatCheck(ch *channel) {
 	if !ch.registered {
 		return
@@ -130,8 +137,8 @@ func (r *Router) runHeartbeatCheck(ch *channel) {
 		state.unresponsive = unresponsive
 		r.noteResponsive(ch, !unresponsive)
 	}
-	if r.profile.closesSilent && r.now.Sub(state.lastAnswered) > r.params.CloseSilent {
-		r.closeSilent(ch)
+	if r.profile.closesSilent && r.now.Sub(state.silentSince()) > r.params.CloseSilent {
+		r.handleSilence(ch)
 		return
 	}
 	if r.heartbeatDue(ch, r.now) {
@@ -140,16 +147,33 @@ func (r *Router) runHeartbeatCheck(ch *channel) {
 	r.scheduleHeartbeatCheck(ch)
 }
 
-// handleClockStep closes the channels that seem silent because the wall clock was set forward. A router measures their
+// handleSilence closes a channel that has been silent too long. With the fix for S59, the channel first only loses its
+// connection and stays registered, and is closed if it stays silent for as long again (CheckHeartBeat in
+// router/env/ctrl.go, 9c3c9033b).
+func (r *Router) handleSilence(ch *channel) {
+	if hasReconnected := ch.heartbeat.reconnected != longAgo; hasReconnected || !r.applies(fixReconnectSilent) {
+		r.closeSilent(ch)
+		return
+	}
+	ch.heartbeat.reconnected = r.now
+	if ch.connected() {
+		r.closeConn(ch)
+		r.redialLost(ch)
+	} else {
+		r.scheduleHeartbeatCheck(ch)
+	}
+}
+
+// handleClockStep handles the channels that seem silent because the wall clock was set forward. A router measures their
 // silence with that clock (timeSinceLastResponse), and its other timeouts with the monotonic one.
 func (r *Router) handleClockStep() {
 	step := r.out.WallOffset() - r.wallOffset
 	r.wallOffset += step
 	for i := range r.channels {
 		ch := &r.channels[i]
-		seemsSilent := step+r.now.Sub(ch.heartbeat.lastAnswered) > r.params.CloseSilent
+		seemsSilent := step+r.now.Sub(ch.heartbeat.silentSince()) > r.params.CloseSilent
 		if ch.registered && seemsSilent && r.profile.closesSilent && r.sendsHeartbeats() {
-			r.closeSilent(ch)
+			r.handleSilence(ch)
 		}
 	}
 }
@@ -164,7 +188,7 @@ func (r *Router) noteResponsive(ch *channel, responsive bool) {
 
 // handleHeartbeatReply handles the reply to a heartbeat.
 func (r *Router) handleHeartbeatReply(ch *channel, m *model.Msg) {
-	ch.heartbeat.lastAnswered = r.now
+	ch.heartbeat.lastAnswered, ch.heartbeat.reconnected = r.now, longAgo
 	ch.heartbeat.latency = r.now.Sub(sim.Time(m.Req))
 	r.scheduleHeartbeatCheck(ch)
 }
@@ -189,6 +213,9 @@ func (b *heartbeat) Canon(c *sim.Canon) {
 		c.When("sent", b.lastSent)
 	}
 	c.When("answered", b.lastAnswered)
+	if b.reconnected != longAgo {
+		c.When("reconnected", b.reconnected)
+	}
 	c.Span("latency", b.latency)
 	c.Flag("unresponsive", b.unresponsive)
 }

@@ -20,6 +20,7 @@ func TestSilentControllerMatchesRecording(t *testing.T) {
 		}
 	}
 	b.connect(1)
+	b.deliver(1, membersMsg(0, 1, 0, 1)) // Only a controller from a list is dialled again.
 	var have []string
 	unresponsive := false
 	for at := sim.Time(0); at <= sim.Time(90*sim.Second); at = at.Add(500 * ms) {

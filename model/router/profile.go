@@ -14,6 +14,11 @@ type profile struct {
 	triesCreates      bool  // a create has no timeout, so it waits for a lost connection as long as that takes
 	maxBacklog        int64 // how many messages a channel without connection keeps; 0: Params.SendQueue
 
+	// The list of members.
+	dialsByID        bool // lists and redials know a controller by its id, which a configured endpoint lacks (S59)
+	asksForMembers   bool // with the fix for S58, the router asks for the leader's list; the backport to 1.6 does not
+	keepsControllers bool // Gyre's own algorithms have the fix for S58 without a switch
+
 	// Who leads.
 	tracksLeader    bool // the router knows who leads; of two lists of controllers only the newer counts
 	leaderByNewList bool // a list says who leads only if it is newer than the last one
@@ -49,6 +54,7 @@ func profileOf(r model.Release) profile {
 		return profile{
 			groupsChannels: true, closesSilent: true, prefersConnected: true, tracksLeader: true, backgroundEvents: true,
 			triesCreates: true, subscribes: true, checksLease: true, noticesGaps: true, windowMin: 1,
+			dialsByID: true, asksForMembers: true,
 		}
 	}
 }
@@ -61,6 +67,10 @@ func (p profile) omitsTimeline() bool { return p.comparesIndex }
 // withBugs returns a copy of a release's feature flags in which each bug that is switched on has restored the older,
 // faulty behaviour.
 func (p profile) withBugs(cfg *model.Config) profile {
+	// Gyre's own algorithms have to keep every property, so they lose no controller as OpenZiti does.
+	isOwn := cfg.Release >= model.Reference
+	p.dialsByID = p.dialsByID && !isOwn && !cfg.UpToRevision6
+	p.keepsControllers = isOwn && !cfg.UpToRevision6
 	if cfg.On(bugFullStateLooksChanged) {
 		p.comparesIndex = true
 	}

@@ -73,6 +73,7 @@ type Router struct {
 	leader        sim.NodeID
 	listVersion   uint64
 	leaderVersion uint64
+	highestClaim  leaderClaim // only with the fix for S02
 
 	limiter  limiter
 	pool     pool
@@ -300,8 +301,11 @@ func (r *Router) handleOperatorCommand(in *sim.Input[model.Msg]) {
 	code := model.OK
 	switch in.Msg.Kind {
 	case model.OpConnect:
-		r.channelTo(in.Msg.Peer).removedByOperator = false
-		r.connect(in.Msg.Peer)
+		ch := r.channelTo(in.Msg.Peer)
+		ch.removedByOperator = false
+		if !r.isReplacedByFile(ch) {
+			r.connect(ch.ctrl)
+		}
 	case model.OpDisconnect:
 		r.channelTo(in.Msg.Peer).removedByOperator = true
 		const notifyRegistry = true
@@ -368,6 +372,10 @@ func (r *Router) Canon(c *sim.Canon) {
 	c.Count("version", r.listVersion, base)
 	c.Flag("announced", r.leaderVersion != 0)
 	c.Count("version", r.leaderVersion, base)
+	if claim := r.highestClaim; claim.term != 0 {
+		c.Node("claimant", claim.ctrl)
+		c.Count("term", claim.term, claim.term)
+	}
 	r.limiter.Canon(c)
 	r.pool.Canon(c)
 	c.Flag("started", r.tunnelerStarted)

@@ -18,6 +18,12 @@ const (
 	slotNoEndpoints uint64 = 2 // a record says that the endpoints file is empty
 )
 
+// The list of members is one record of another file.
+const (
+	fileEndpoints sim.File = 3
+	slotMembers   uint64   = 1
+)
+
 // savedModel is the body of the record.
 type savedModel struct {
 	services      []model.Wanted

@@ -39,7 +39,9 @@ func LongestWait(cfg *model.Config, lastEvent sim.Time) sim.Duration {
 		return sim.Duration(sim.Never)
 	}
 	wait := sim.Duration(0)
-	if isVariant := !cfg.Switches().OfKind(model.KnownBug, model.UpstreamFix).Empty(); isVariant || len(cfg.SDKs) > 0 {
+	// The order of events starts no timer, and newer releases have it without being variants.
+	added := cfg.Switches().OfKind(model.KnownBug, model.UpstreamFix).Without(model.OrderedEvents)
+	if isVariant := !added.Empty(); isVariant || len(cfg.SDKs) > 0 {
 		wait = model.APISessionTimeout
 	}
 	for _, release := range append([]model.Release{cfg.Release}, cfg.Others...) {
