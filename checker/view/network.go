@@ -255,7 +255,7 @@ func (v *View) Outside(at sim.Time, e sim.Outside) {
 		v.calls.wiped |= net.bitOf(e.Node)
 		v.loseSavedList(e.Node)
 	case sim.Cloned:
-		v.loseSavedList(e.Node)
+		v.loseSavedList(e.Peer)
 	case sim.Started, sim.CrashArmed, sim.LinkBroken, sim.DatagramLost: // Nothing of these lasts.
 	}
 
