@@ -3,6 +3,7 @@ package checker_test
 import (
 	"gyre/checker"
 	. "gyre/checker/verdict"
+	"gyre/internal/zitibase/attr"
 	"gyre/model"
 	"gyre/sim"
 )
@@ -721,4 +722,71 @@ var canaries = []canary{
 		b.command(model.Entry{Verb: model.DeleteTerm, Term: id(rtr1, 1), Router: rtr2})
 		return b.finish(sim.Second)
 	}},
+
+	{"same-values", "the update is lost", Violated, Deadline, func(b *tale) checker.Report {
+		b.wantCost(b.up(), 5)
+		b.settle()
+		return b.finish(long)
+	}},
+	{"same-values", "the older update is written last", Violated, Deadline, func(b *tale) checker.Report {
+		a := b.wantCost(b.wantCost(b.up(), 5), 6)
+		b.writeCost(b.writeCost(a, 6), 5)
+		b.settle()
+		return b.finish(long)
+	}},
+	{"same-values", "a new row has the initial values", Violated, Deadline, func(b *tale) checker.Report {
+		b.cycle(b.writeCost(b.wantCost(b.up(), 5), 5), id(rtr1, 1), web, 0)
+		b.settle()
+		return b.finish(long)
+	}},
+	{"same-values", "the update is written", Holds, None, func(b *tale) checker.Report {
+		b.writeCost(b.wantCost(b.up(), 5), 5)
+		b.settle()
+		return b.finish(long)
+	}},
+	{"same-values", "the host returns to the values of the row", Holds, None, func(b *tale) checker.Report {
+		b.wantCost(b.wantCost(b.up(), 5), 0)
+		b.settle()
+		return b.finish(long)
+	}},
+	{"same-values", "nobody changes any", NotJudged, None, func(b *tale) checker.Report {
+		b.up()
+		b.settle()
+		return b.finish(long)
+	}},
+
+	{"no-spin", "one update is written again and again", Violated, Deadline, func(b *tale) checker.Report {
+		return b.writeEveryMinute(b.wantCost(b.up(), 1), 60)
+	}},
+	{"no-spin", "a slow log writes as many updates as the host has made", Holds, None, func(b *tale) checker.Report {
+		a := b.up()
+		for cost := range uint16(60) {
+			a = b.wantCost(a, 60-cost)
+		}
+		return b.writeEveryMinute(a, 60)
+	}},
+}
+
+// wantCost lets rtr1 want a cost for its terminator of web.
+func (b *tale) wantCost(cause uint64, cost uint16) uint64 {
+	step := b.work(rtr1, cause)
+	b.note(rtr1, model.Msg{Kind: model.NoteValues, Service: web, Body: attr.Values{Cost: cost}.Body()})
+	return step
+}
+
+// writeCost adds an update of that terminator's row.
+func (b *tale) writeCost(cause uint64, cost uint16) uint64 {
+	e := model.Entry{Verb: model.UpdateTerm, Term: id(rtr1, 1), Router: rtr1, Origin: model.ByRouter,
+		Update: attr.Values{Cost: cost}.Only(attr.CostField)}
+	return b.apply(cause, e, model.OK)
+}
+
+// writeEveryMinute settles, and ends the run after so many updates.
+func (b *tale) writeEveryMinute(cause uint64, times int) checker.Report {
+	b.settle()
+	for range times {
+		b.pass(sim.Minute)
+		cause = b.writeCost(cause, 1)
+	}
+	return b.finish(sim.Minute)
 }

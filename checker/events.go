@@ -112,6 +112,8 @@ func (c *Checker) handleNote(s sim.Stamp, note *model.Msg) {
 	// An operator's precedence "failed" (drained) was set on a terminator, or cleared.
 	case model.NoteDrained:
 		c.dispatch(property.Event{Kind: property.PrecedenceChanged, Stamp: s, Msg: note})
+	case model.NoteValues:
+		c.dispatch(property.Event{Kind: property.ValuesWanted, Stamp: s, Msg: note})
 	case model.NoteShown, model.NoteHidden:
 		c.handleVisibility(s, note)
 	case model.NoteStore:

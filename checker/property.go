@@ -22,7 +22,7 @@ func newProperties(withGossip bool) []property.Property {
 	all := []property.Property{
 		noSpin, repair.Converges(), staysConverged, repair.NoOrphan(), repair.NoMissing(), repair.NoDuplicate(),
 		storm.NoStorm(), repair.Agree(), replication.Replicated(), repair.NoStuck(), safety.NeverGivesUp(),
-		safety.ValidDelete(), safety.OwnDelete(), linearizable, sessionReads, repair.Reachable(),
+		safety.ValidDelete(), safety.OwnDelete(), linearizable, sessionReads, repair.Reachable(), repair.SameValues(),
 	}
 	if withGossip {
 		all = append(all, stores.SameView(), stores.StoreRests(), stores.NoForbidden(), stores.KeepsCost())

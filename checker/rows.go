@@ -51,6 +51,9 @@ func (c *Checker) applyFacts(s sim.Stamp, e *model.Entry) {
 			if !f.Changes() {
 				c.view.History.NoOps++
 			}
+			if f.Kind == ledger.Updated || f.Changes() {
+				c.handleUpdate(s, e, f.Row.Term)
+			}
 		}
 	}
 }
@@ -70,6 +73,14 @@ func (c *Checker) handleCreate(s sim.Stamp, f *ledger.Fact, isRevealed bool) {
 		c.dispatch(property.Event{Kind: property.PlaceWentWrong, Stamp: s, Term: t, Place: t.Place, How: verdict.RowAppeared})
 	}
 	c.dispatch(property.Event{Kind: property.RowCreated, Stamp: s, Term: t, Place: t.Place})
+}
+
+// handleUpdate tells the properties that a log entry has written the values of a row.
+func (c *Checker) handleUpdate(s sim.Stamp, entry *model.Entry, id model.TermID) {
+	if i := c.view.Term(id); i >= 0 && c.view.Terms[i].Row {
+		t := &c.view.Terms[i]
+		c.dispatch(property.Event{Kind: property.RowUpdated, Stamp: s, Term: t, Place: t.Place, Entry: entry})
+	}
 }
 
 // handleDelete handles the deletion of a terminator's database row by a log entry. It removes the row from the

@@ -109,8 +109,8 @@ func suspectFixes() []SwitchInfo {
 		fix(73, "a router records a program's update, and creates the terminator again if the update fails"),
 		fix(74, "a bind that takes over a terminator brings its own cost, precedence and key into the row"),
 		fix(75, "a router creates its terminator with the cost and precedence that the health check has set"),
-		fix(76, "an operator's PUT of a terminator keeps its peer data"),
 		fix(77, "the create of a router's own terminator gives a row that exists its cost and precedence"),
 		fix(78, "a router is told the cost, precedence and key of its rows, and repeats its own if they differ"),
+		fix(79, "new values of an established terminator do not wait for the lost answer to its create"),
 	}
 }

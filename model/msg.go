@@ -29,6 +29,7 @@ const (
 	//   - Peer: the program that hosts the service with an SDK; else 0
 	//   - Index: in the reference, the generation from NewGeneration, so that an older request is refused; else 0
 	//   - Flags: with the fix for S36, On if an earlier process may have created the terminator with another id
+	//   - Body: the cost, precedence and peer data, unless they are the initial ones; the router fills it in
 	CreateRequest
 	// CreateReply answers a CreateRequest:
 	//   - Req and Term: those of the request
@@ -211,6 +212,21 @@ const (
 
 	// ListMembers: R->C, with the fix for S58: asks for a CtrlAddresses. (RequestClusterMembers)
 	ListMembers
+
+	// Of the cost, precedence and peer data of a terminator; package attr has the bodies.
+
+	// UpdateRequest: R->C. [Req, Term, Service, N, Body=*attr.Update; Peer and Token as in a CreateRequest]
+	// (UpdateTerminatorRequest, UpdateTunnelTerminatorRequest)
+	UpdateRequest
+	// UpdateReply: C->R. [Req, Term, Code: OK, or why it has failed; it may have been written all the same]
+	UpdateReply
+	// RowValues: C->R, only with the fix for S78 and in Gyre's algorithms: what the row has now, which is nothing after
+	// its delete. [Term, Service, N, Body=*attr.Values or nil]
+	RowValues
+	// OpUpdate: a program, or the health check of a router, sets values of Service. [Service, Body=*attr.Update]
+	OpUpdate
+	// NoteValues: this program or router wants these values for a terminator. [Service, N, Body=*attr.Values or nil]
+	NoteValues
 
 	kindEnd // keep last
 )

@@ -114,7 +114,7 @@ func Algorithms() []Algorithm {
 			Belief: "every removal is answered, and a terminator stays established until the leader is lost",
 			Known: "Routers repeat a refused delete of their own terminators without waiting. If a router and the leader " +
 				"both restart, controllers can keep terminators that no router hosts.",
-			fixes: suspects(2, 27, 32, 46, 58, 59, 60, 61, 62, 63, 64, 65, 66, 73, 74, 75, 76).With(OrderedEvents),
+			fixes: suspects(2, 27, 32, 46, 58, 59, 60, 61, 62, 63, 64, 65, 66, 73, 74, 75).With(OrderedEvents),
 		},
 		{
 			Release: Reference,

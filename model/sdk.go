@@ -11,7 +11,7 @@ import (
 const (
 	// SDKBind: H->R, "send dials of this service to me". [Req=bind id, Service, N=listener, Token=session, Aux=listener
 	// id or 0, Index=when it has logged in; Flags&Inspectable: it answers SDKInspect; Flags&Full: with a type
-	// that not every router takes] (ContentTypeBind)
+	// that not every router takes; Body=*attr.Values or nil] (ContentTypeBind)
 	SDKBind Kind = sdkKinds + iota
 	// SDKUnbind: H->R. [Req=bind id, Service, N]
 	SDKUnbind
@@ -48,6 +48,11 @@ const (
 	// SDKDial and SDKDialed: R->H and back, a call for a bind. [Req=bind id, Aux=number of the call; Code: OK, or Failed]
 	SDKDial
 	SDKDialed
+	// SDKUpdate: H->R, a new cost or precedence. Nothing answers it. [Req=bind id, Body=*attr.Update]
+	// (ContentTypeUpdateBind)
+	SDKUpdate
+	// OpRekey: a command to an SDK host, which makes a new key and binds again under the same listener id.
+	OpRekey
 
 	sdkKindEnd // keep last
 	sdkKinds   = 128
@@ -129,6 +134,7 @@ func (t TermID) SDK() bool { return t&sdkSerial != 0 }
 var sdkKindWords = [...]string{ //tidy:ok constant table
 	"sdk-bind", "sdk-unbind", "sdk-connected", "sdk-bind-success", "sdk-closed", "sdk-inspect", "sdk-inspected",
 	"listener", "object", "bind", "unbind", "sdk-access", "sdk-ask", "sdk-answer", "sdk-dial", "sdk-dialed",
+	"sdk-update", "rekey",
 }
 
 var sdkCodeWords = [...]string{ //tidy:ok constant table

@@ -31,7 +31,8 @@ const (
 func declared() []Property {
 	return []Property{
 		{Name: "no-spin", Mode: Always, Fails: "spins", Mark: Spins,
-			Why: "no terminator is created and deleted again and again without a change or fault that explains it"},
+			Why: "no terminator is created and deleted, or updated, again and again without a change or fault that " +
+				"explains it"},
 		{Name: "no-storm", Mode: Always, Fails: "keeps repeating requests", Mark: Storms,
 			Why: "routers and programs pause before they repeat a refused request; a router keeps to its rate limit, and " +
 				"sends only occasional confirmations once its terminators are right"},
@@ -65,6 +66,8 @@ func declared() []Property {
 		{Name: "reachable", Mode: Always, Fails: "leaves clients without service", Mark: Unreachable,
 			Why: "no service is unreachable for more than a minute while a router that should host it is up and no " +
 				"fault is in the way; the setting reachable-within limits all outages, with faults too"},
+		{Name: "same-values", Mode: AtRest, Fails: "keeps an old cost, precedence or key", Mark: Behind,
+			Why: "every hosted terminator has the cost, precedence and key that its host has set last"},
 		{Name: "same-view", Mode: Quiet, Fails: "shows other terminators at each controller", Mark: Behind,
 			Why: "with gossip, after the last change or fault, all controllers show the same terminators within 10m0s"},
 		{Name: "no-forbidden", Mode: AtRest, Fails: "offers a terminator that policies forbid", Mark: Other,

@@ -57,6 +57,9 @@ const (
 	fixRemoveWithoutTimeout model.Suspect = 66
 	fixCreateIfGone         model.Suspect = 68
 	fixConfirmWhileReadOnly model.Suspect = 69
+	fixTakeoverBringsValues model.Suspect = 74
+	fixCreateSetsValues     model.Suspect = 77
+	fixReportRowValues      model.Suspect = 78
 )
 
 func (c *controller) has(s model.Switch) bool { return c.cfg.On(s) }

@@ -1,7 +1,6 @@
 package controller
 
 import (
-	"gyre/internal/zitibase/attr"
 	"gyre/model"
 	"gyre/sim"
 )
@@ -39,7 +38,7 @@ func (c *controller) confirmsByUpdate(m *model.Msg, existing *row) bool {
 
 // submitConfirmation writes the values of the create m to its row.
 func (c *controller) submitConfirmation(m model.Msg) {
-	c.dispatch(c.updateEntry(&m, attr.Of(m.Body).Only(attr.AllFields)), requester{purpose: forConfirm, msg: m})
+	c.dispatch(c.updateEntry(&m, c.valuesOfCreate(&m)), requester{purpose: forConfirm, msg: m})
 }
 
 // finishConfirmation answers a create, once the write of submitConfirmation has ended (updateExisting).

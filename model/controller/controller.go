@@ -306,6 +306,8 @@ func (c *controller) handleRequest(m model.Msg) {
 	switch m.Kind {
 	case model.CreateRequest:
 		c.handleCreate(m)
+	case model.UpdateRequest:
+		c.handleUpdate(m)
 	case model.RemoveRequest:
 		c.handleRemove(m)
 	case model.ValidateReply:

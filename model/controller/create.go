@@ -3,6 +3,7 @@ package controller
 import (
 	"slices"
 
+	"gyre/internal/zitibase/attr"
 	"gyre/model"
 	"gyre/sim"
 )
@@ -147,7 +148,7 @@ func (c *controller) createCurrent(m model.Msg) {
 		return
 	}
 	switch existing := c.db.find(m.Term); {
-	case existing != nil && c.confirmsByUpdate(&m, existing):
+	case existing != nil && (c.createChangesRow(&m, existing, false) || c.confirmsByUpdate(&m, existing)):
 		c.submitConfirmation(m)
 	case existing != nil && c.mayAnswerFromRow(&m):
 		c.answerFromRow(&m, existing)
@@ -171,6 +172,8 @@ func (c *controller) createForSDK(m model.Msg) {
 		c.refuse(&m, model.AccessDenied)
 	case existing == nil:
 		c.out.Defer(laneSubmit, m)
+	case c.createChangesRow(&m, existing, false):
+		c.submitConfirmation(m)
 	case existing.matches(&m):
 		c.sendCreateReply(&m, model.OK)
 	default:
@@ -202,7 +205,7 @@ func (c *controller) submitCreate(m model.Msg) {
 		return
 	}
 	e := &model.Entry{Verb: model.CreateTerm, Origin: model.ByRouter, Term: m.Term, Service: m.Service, N: m.N,
-		Router: m.Router, Source: c.self}
+		Router: m.Router, Source: c.self, Update: attr.Of(m.Body).Changed()}
 	if c.release == model.Reference {
 		// Aux is the request's generation, a fencing token by which older requests are rejected.
 		e.Gen = m.Aux
@@ -241,7 +244,7 @@ func (c *controller) finishCreate(from requester, code model.Code, index uint64)
 		c.traceRefusal(request, code)
 	case existing == nil:
 		c.answerFailedCreate(request, code)
-	case c.confirmsByUpdate(request, existing):
+	case c.createChangesRow(request, existing, true) || c.confirmsByUpdate(request, existing):
 		c.submitConfirmation(*request)
 	case existing.matches(request):
 		c.sendCreateReply(request, model.OK)

@@ -253,10 +253,13 @@ func (d *db) apply(now sim.Time, index uint64, e *model.Entry) model.Code {
 }
 
 // create applies a raft entry that creates a terminator. In OpenZiti it fails with Duplicate if the id exists. In
-// Gyre's own algorithms a repeated create succeeds: the baseline (d.ideal) ignores it, and the reference algorithm
+// Gyre's own algorithms a repeated create succeeds: the baseline (d.ideal) takes its values, and the reference
 // orders the creates of one id by a fencing token (e.Gen).
 func (d *db) create(now sim.Time, index uint64, e *model.Entry) model.Code {
-	if d.ideal && d.find(e.Term) != nil {
+	if r := d.find(e.Term); d.ideal && r != nil {
+		if e.Origin != model.ByAudit { // Only the router knows the values.
+			r.values.set(index, e.Update.To)
+		}
 		return model.OK
 	}
 	if hasFencingToken := e.Gen != 0; hasFencingToken {
@@ -314,6 +317,7 @@ func (c *controller) Apply(index, term uint64, e *model.Entry) {
 	c.persist(index, e, code)
 	if code == model.OK {
 		c.notifyApplied(index, e)
+		c.reportChangedValues(index, e)
 	}
 	c.resyncSubscribers(index)
 }

@@ -32,6 +32,7 @@ const (
 	forNobody
 	forAudit   // the leader's audit in the algorithm ideal
 	forConfirm // reply to the router's create of a row that exists
+	forUpdate  // reply to the router
 )
 
 // requester says who gets the outcome of an operation, and what the request was.
@@ -322,6 +323,8 @@ func (c *controller) complete(op *writeOp, code model.Code, index uint64) {
 	switch from.purpose {
 	case forCreate:
 		c.finishCreate(from, code, index)
+	case forUpdate:
+		c.sendUpdateReply(&from.msg, code)
 	case forConfirm:
 		c.finishConfirmation(from, code, index)
 	case forRemove:

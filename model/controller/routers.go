@@ -76,6 +76,7 @@ func (c *controller) acceptRouter(ch *channel, conn sim.ConnID) {
 		c.validateRows(ch)
 	}
 	c.repeatDeleteNotices(ch)
+	c.repeatValueReports(ch)
 	c.watchSilence(ch)
 }
 

@@ -9,7 +9,7 @@ import (
 )
 
 // timerDelayed is the timer for delayed actions: those of catalogued bugs, of Params.StartLook, of client
-// dials and of the list of members. Without these it is never armed.
+// dials, of the list of members and of updates. Without these it is never armed.
 const timerDelayed sim.TimerID = 0
 
 type delayedAction struct {
@@ -29,6 +29,8 @@ const (
 	actionLateDisconnect                         // B56: the goroutine that reports a lost connection gets to run
 	actionDialSaved                              // the controllers of the endpoints file are dialled
 	actionAskForMembers                          // the request for the leader's list is repeated
+	actionUpdateTimeout                          // a controller has not answered an update
+	actionHealthChecks                           // health checks repeat the updates that have failed
 )
 
 // Durations that the bugs use.
@@ -74,6 +76,10 @@ func (r *Router) runDelayedActions() {
 			r.edge.validateSessions(r.channelTo(action.ctrl))
 		case actionDialTimeout:
 			r.edge.finishDials(model.Timeout, func(dial pendingDial) bool { return dial.until <= r.now })
+		case actionUpdateTimeout:
+			r.timeOutUpdates()
+		case actionHealthChecks:
+			r.runHealthChecks()
 		case actionLateDisconnect:
 			r.deferEvent(channelEvent{hosting.Disconnected, action.ctrl})
 		case actionDialSaved:

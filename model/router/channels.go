@@ -293,10 +293,11 @@ func (r *Router) send(ctrl sim.NodeID, m model.Msg) model.Code {
 	}
 }
 
-// sendDeadline returns until when the sender of a message waits. Removes are requests with a timeout, and so were
-// creates until ziti-1.1.8.
+// sendDeadline returns until when the sender of a message waits. Removes and updates are requests with a timeout,
+// and so were creates until ziti-1.1.8.
 func (r *Router) sendDeadline(m *model.Msg) sim.Time {
-	if m.Kind == model.RemoveRequest || m.Kind == model.CreateRequest && !r.profile.triesCreates {
+	hasTimeout := m.Kind == model.RemoveRequest || m.Kind == model.UpdateRequest
+	if hasTimeout || m.Kind == model.CreateRequest && !r.profile.triesCreates {
 		return r.now.Add(r.params.RequestTimeout)
 	}
 	return sim.Never

@@ -46,6 +46,7 @@ func (r *Router) dispatchMessage(ch *channel, m *model.Msg) {
 	switch m.Kind {
 	case model.CtrlAddresses:
 		r.handleControllerList(ch.ctrl, m)
+		r.doubtChangedValues()
 	case model.LeaderIs:
 		r.handleLeaderAnnouncement(ch.ctrl, m)
 	case model.Heartbeat:
@@ -61,6 +62,10 @@ func (r *Router) dispatchMessage(ch *channel, m *model.Msg) {
 		}
 	case model.PeerHello, model.Digest, model.CanaryReport, model.GossipStored, model.GossipDrain:
 		r.handleGossip(ch, m)
+	case model.UpdateReply:
+		r.handleUpdateReply(m)
+	case model.RowValues:
+		r.handleRowValues(m)
 	case model.ValidateRequest:
 		r.queueValidation(ch, m)
 	case model.SessionRemoved:

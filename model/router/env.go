@@ -78,6 +78,9 @@ func (e env) Send(ctrl sim.NodeID, m model.Msg) model.Code {
 	if e.r.entries != nil && m.Router == 0 && (m.Kind == model.CreateRequest || m.Kind == model.RemoveRequest) {
 		m.Router = e.r.self // A custom registry may leave that to its router.
 	}
+	if m.Kind == model.CreateRequest && m.N < model.SDKIndex && len(e.r.tunnel.health) > 0 {
+		m.Body = e.r.createValues(hosting.Key{Service: m.Service, Index: m.N}).Body()
+	}
 	if e.r.gossip != nil && e.r.gossip.Request(&m) {
 		return model.OK
 	}
@@ -85,6 +88,9 @@ func (e env) Send(ctrl sim.NodeID, m model.Msg) model.Code {
 	code := e.r.send(ctrl, m)
 	if code == model.OK {
 		e.r.trackRemove(&m)
+	}
+	if code == model.OK && m.Kind == model.UpdateRequest {
+		e.r.trackUpdate(&m)
 	}
 	return code
 }

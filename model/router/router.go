@@ -4,6 +4,7 @@ import (
 	"slices"
 	"strconv"
 
+	"gyre/internal/zitibase/attr"
 	"gyre/model"
 	"gyre/model/gossip"
 	"gyre/model/hosting"
@@ -87,6 +88,8 @@ type Router struct {
 	// Only the fixes for S06 and S36 keep these.
 	unansweredRemoves []model.Msg
 	denied            []model.TermID // ascending
+
+	pendingUpdates []pendingUpdate // oldest first
 
 	tunnelerStarted bool // the tunneler runs
 	tunnel          tunnel
@@ -310,6 +313,8 @@ func (r *Router) handleOperatorCommand(in *sim.Input[model.Msg]) {
 		r.channelTo(in.Msg.Peer).removedByOperator = true
 		const notifyRegistry = true
 		r.removeController(in.Msg.Peer, notifyRegistry)
+	case model.OpUpdate:
+		code = r.applyHealthAction(in.Msg.Service, attr.UpdateOf(in.Msg.Body))
 	default:
 		code = model.Other
 	}
@@ -392,4 +397,5 @@ func (r *Router) Canon(c *sim.Canon) {
 	r.edge.Canon(c)
 	r.canonGossip(c)
 	r.canonRemoves(c)
+	r.canonUpdates(c)
 }

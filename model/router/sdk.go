@@ -3,6 +3,7 @@ package router
 import (
 	"slices"
 
+	"gyre/internal/zitibase/attr"
 	"gyre/model"
 	"gyre/model/hosting"
 	"gyre/sim"
@@ -114,6 +115,8 @@ func (e *edge) handleMessage(in *sim.Input[model.Msg]) {
 		e.handleBind(in)
 	case model.SDKUnbind:
 		e.registry.Unbind(in.Conn, m.Req)
+	case model.SDKUpdate:
+		e.registry.Update(in.Conn, m.Req, attr.UpdateOf(m.Body))
 	case model.Heartbeat:
 		e.r.out.Send(in.Conn, model.Msg{Kind: model.HeartbeatReply})
 	case model.HeartbeatReply:
@@ -142,7 +145,7 @@ func (e *edge) handleBind(in *sim.Input[model.Msg]) {
 	answersOldWay := m.Flags&model.Full != 0
 	e.registry.Bind(hosting.Bind{
 		Host: in.From, Conn: in.Conn, Serial: m.Req, Service: m.Service, Index: m.N, Session: m.Token, Listener: m.Aux,
-		Inspect: answersInspection, Typed: !answersOldWay,
+		Inspect: answersInspection, Typed: !answersOldWay, Values: attr.Of(m.Body),
 	})
 }
 

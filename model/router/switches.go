@@ -36,6 +36,8 @@ const (
 	fixLeaveRemovedIssuer      model.Suspect = 48
 	fixAvoidRefusingController model.Suspect = 52
 	fixRevokeOnlyOwn           model.Suspect = 55
+	fixCreateKeepsHealth       model.Suspect = 75
+	fixReportRowValues         model.Suspect = 78
 )
 
 func (r *Router) has(s model.Switch) bool { return r.cfg.On(s) }

@@ -15,6 +15,7 @@ import (
 type tunnel struct {
 	hosted       []model.Wanted // what was added and not removed, ascending by service
 	lastReported []model.Wanted // the desired set as noted last, ascending by service
+	health       []*health      // in the order of their first use
 }
 
 func byService(w model.Wanted, s model.ServiceID) int { return cmp.Compare(w.Service, s) }
@@ -101,6 +102,7 @@ func (r *Router) removeService(s model.ServiceID) {
 	}
 	for i := range w.N {
 		r.registry.Close(hosting.Key{Service: s, Index: i})
+		r.resetHealth(hosting.Key{Service: s, Index: i})
 	}
 	r.tunnel.hosted = dropService(r.tunnel.hosted, s)
 }

@@ -41,6 +41,7 @@ type bind struct {
 	sentAt      sim.Time
 	connected   bool
 	established bool
+	isReplaced  bool // it has an old key, and stays until another bind takes its terminator over
 }
 
 // makeMoreListeners sends a bind request for each listener to every chosen router at which it is not bound yet, unless
@@ -146,7 +147,7 @@ func (h *Host) nextBindAttempt() sim.Time {
 }
 
 func (h *Host) isBound(l *listener, node sim.NodeID) bool {
-	return slices.ContainsFunc(h.binds, func(b bind) bool { return b.router == node && b.listener == l.id })
+	return slices.ContainsFunc(h.binds, func(b bind) bool { return b.router == node && b.listener == l.id && !b.isReplaced })
 }
 
 func (r *router) connected() bool { return r.conn != 0 }
@@ -165,7 +166,7 @@ func (h *Host) sendBind(l *listener, r *router) {
 	}
 	m := model.Msg{
 		Kind: model.SDKBind, Req: h.lastBind, Service: l.service, N: l.index, Aux: l.id, Flags: h.inspectionFlags(),
-		Token: l.session, Index: uint64(loginTime),
+		Token: l.session, Index: uint64(loginTime), Body: h.bindValues(l).Body(),
 	}
 	if sent := h.out.Send(r.conn, m); sent {
 		h.binds = append(h.binds, bind{serial: h.lastBind, listener: l.id, router: r.node, index: l.index, session: l.session,
@@ -278,12 +279,15 @@ func (h *Host) handleRouterMessage(in *sim.Input[model.Msg]) {
 	case model.SDKBindSuccess:
 		if bindExists {
 			h.binds[i].established, r.refusals = true, 0
+			h.repeatUpdate(h.binds[i])
 		}
 	case model.SDKClosed:
 		if bindExists {
 			b := h.binds[i]
 			h.binds = slices.Delete(h.binds, i, i+1)
-			h.handleBindClosed(r, &b, m)
+			if !b.isReplaced {
+				h.handleBindClosed(r, &b, m)
+			}
 			h.makeMoreListeners()
 		}
 	case model.SessionRemoved: // Its issuer has left the cluster.

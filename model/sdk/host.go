@@ -6,13 +6,14 @@
 // versions. A program never asks whether its terminator exists: it reacts to channels and binds that close.
 //
 // Files: host.go has the process and its listeners, api.go its requests to controllers, login.go the end of a login,
-// bind.go its channels and binds, kinds.go the differences between SDKs, probe.go the detection of silent channels, and
-// failover.go a hang of sdk-golang.
+// bind.go its channels and binds, kinds.go the differences between SDKs, probe.go the detection of silent channels,
+// update.go the cost, precedence and key, and failover.go a hang of sdk-golang.
 package sdk
 
 import (
 	"slices"
 
+	"gyre/internal/zitibase/attr"
 	"gyre/model"
 	"gyre/sim"
 )
@@ -82,6 +83,8 @@ type listener struct {
 	session        model.Token // 0: none yet
 	version        uint64      // of the service, when it was hosted; 0: not known
 	openedAt       sim.Time    // when it was opened
+	values         attr.Values // that the application has set
+	isUpdated      bool        // it has set a cost or a precedence
 	sessionRefresh             // at its session
 }
 
@@ -202,6 +205,8 @@ func (h *Host) open(l *listener) {
 	h.listenersOpened++
 	l.id = uint64(h.self)<<48 | uint64(h.bootCount&0xffff)<<32 | h.listenersOpened
 	l.open, l.endedBySDK, l.hung, l.openedAt = true, false, false, h.now
+	l.isUpdated = false
+	h.setValues(l, attr.Values{})
 	h.noteWanted(l)
 }
 
@@ -296,6 +301,10 @@ func (h *Host) handleCommand(in *sim.Input[model.Msg]) {
 		h.listen()
 	case model.OpUnbind:
 		h.unlisten()
+	case model.OpUpdate:
+		h.update(attr.UpdateOf(in.Msg.Body))
+	case model.OpRekey:
+		h.rekey()
 	}
 	if in.Op != 0 {
 		h.out.Reply(in.Op, model.Msg{Kind: model.OpDone, Code: model.OK})
@@ -353,6 +362,10 @@ func (h *Host) Canon(c *sim.Canon) {
 		if l.hung {
 			c.Flag("hung", true)
 		}
+		if l.isUpdated {
+			c.Flag("updated", true)
+		}
+		l.values.Canon(c)
 		l.canon(c)
 		c.Same(func(c *sim.Canon) { c.Int("id", int64(l.id)); c.Int("session", int64(l.session)) })
 	}
@@ -371,6 +384,9 @@ func (h *Host) Canon(c *sim.Canon) {
 		c.Node("", b.router)
 		c.Int("", int64(b.index))
 		c.Flag("established", b.established)
+		if b.isReplaced {
+			c.Flag("replaced", true)
+		}
 		if !b.established {
 			c.When("since", b.sentAt)
 		}

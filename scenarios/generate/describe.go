@@ -90,7 +90,8 @@ func isGenerated(verb string) bool {
 		return false
 	case "drain": // Choose draws it, for ziti-gossip only
 		return false
-	case "clone", "tunneler-off", "tunneler-on", "call", "restore": // drawing them would change the scenarios of all seeds
+	// Drawing these would change the scenarios of all seeds.
+	case "clone", "tunneler-off", "tunneler-on", "call", "restore", "cost", "precedence", "rekey":
 		return false
 	}
 	return true

@@ -26,7 +26,7 @@ func (p *parser) checkWorkLimits(d *Directive, usage harness.Usage) {
 		return
 	}
 	// Count is the number of terminators for each node and service.
-	if n := requests * d.Count; n > hostedMax {
+	if n := requests * d.Count; n > hostedMax && usage.Has("terminators=") {
 		p.errorf(d.Verb, "%d terminators are too many (at most %d)", n, hostedMax)
 		return
 	}

@@ -2,6 +2,7 @@ package plan
 
 import (
 	"fmt"
+	"math"
 
 	"gyre/internal/harness"
 	"gyre/sim"
@@ -31,6 +32,10 @@ func (p *parser) parseStep(at sim.Time, form *harness.Form, args []string) {
 	}
 	if d.Until > sim.Time(settleMax) || d.At.Add(d.For) > sim.Time(settleMax) {
 		p.errorf(d.Verb, "ends too late (at most %s)", settleMax)
+		return
+	}
+	if d.Verb == "cost" && d.Count > math.MaxUint16 {
+		p.errorf(d.Verb, "%d is too high (at most %d)", d.Count, math.MaxUint16)
 		return
 	}
 	if !form.Usage.Has("ROUTER->ROUTER") { // The operand of clone is written like a link, but is none.

@@ -89,6 +89,11 @@ var effects = []struct{ verb, head, without, with, line string }{
 		`^   40\.\d*s  ctl1  ~ applied ok .* create rtr1#s3 api`},
 	{"rebind", hosts, "", "30s rebind sdk2\n", `^   30\.\d*s  ctl1  ~ applied ok .* create rtr1#s3 api`},
 
+	{"cost", web, "", "30s cost web on rtr1 to 7\n", `ctl1  ~ applied ok .* update rtr1#1 web .*cost=7 precedence=default`},
+	{"precedence", hosts, "", "30s precedence api on sdk1 to failed\n",
+		`ctl1  ~ applied ok .* update rtr1#s[12] api .*precedence=failed`},
+	{"rekey", hosts, "", "30s rekey sdk1\n", `rtr1  < sdk-bind api .*key=1`},
+
 	{"cut", web, "", "30s cut rtr1 | controllers\n", `rtr1  ~ responsive of=ctl1$`},
 	{"heal", web, "30s cut rtr1<->controllers\n31s host api on rtr1\n", "30s cut rtr1<->controllers\n31s host api on rtr1\n40s heal\n",
 		`^   4\d\.\d*s  ctl1  ~ applied ok .* create rtr1#2 api`},

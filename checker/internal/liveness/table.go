@@ -130,6 +130,7 @@ func Obligations() []Obligation {
 		{"replicated", "controller of the healthy core", "has applied the whole log", Repair, nil},
 		{"reachable", "service and controller", "has a connected router", Redial, (*Monitor).withoutRouter},
 		{"reachable", "service and controller with such a router", "has a route", Minute, (*Monitor).withoutRoute},
+		{"same-values", "hosted row", "has its host's cost, precedence and key", Repair, nil},
 		{"same-view", "terminator, with gossip", "is shown by all controllers or by none", Agreement, (*Monitor).disputes},
 		{"store-rests", "cluster, with gossip", "has no tombstones and stores no entries", Rest, nil},
 		{"no-forbidden", "row that policies have always forbidden, with gossip", "is shown by no controller", Repair, nil},

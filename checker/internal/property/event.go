@@ -30,6 +30,8 @@ const (
 	RowCreated          EventKind = iota // [term, place]
 	RowDeleting                          // the row is about to be deleted [term, place, entry]
 	RowDeleted                           // [term, place, entry]
+	RowUpdated                           // its values were written, perhaps unchanged [term, place, entry]
+	ValuesWanted                         // a host has set values of its terminator [msg]
 	PlaceWentWrong                       // a place went from right to wrong, but not through a policy [term, place, how]
 	EntryNoted                           // a router changed its registry [msg]
 	GaveUp                               // a router gave up a terminator for good [place, msg]

@@ -5,6 +5,7 @@
 //	an edit of a service                                       its terminators
 //	a change of a policy or an identity, an operator's delete  the terminators that it names
 //	a program opens or closes a listener                       the terminator of that listener
+//	a host sets a cost or a precedence                         its terminators of that service
 //	a fault of a router or a program, or a command to it       the terminators that it hosts
 //	a fault of a link                                          the terminators that depend on the link
 //	a fault of a link between two followers                    nothing
@@ -148,6 +149,8 @@ func (c Cluster) OfCommand(node sim.NodeID, m *model.Msg) (Scope, bool) {
 		return Scope{}, false
 	case model.OpLag:
 		return All(), !c.isFollower(node)
+	case model.OpUpdate:
+		return c.OfService(m.Service, node), true
 	case model.OpEntry:
 		if e, ok := m.Body.(*model.Entry); ok {
 			return c.OfEntry(e), true

@@ -40,7 +40,9 @@ const (
 	PrecedenceField
 	KeyField
 
-	AllFields = CostField | PrecedenceField | KeyField
+	// CostAndPrecedence are the fields that a request to update a terminator can have in OpenZiti.
+	CostAndPrecedence = CostField | PrecedenceField
+	AllFields         = CostField | PrecedenceField | KeyField
 )
 
 // Update sets some fields of a terminator. A pointer to it is the body of a request to update the terminator.
@@ -92,6 +94,13 @@ func Of(body sim.Canonical) Values {
 	return Values{}
 }
 
+// UpdateOf returns the update in the body of a message, which must have one.
+func UpdateOf(body sim.Canonical) Update {
+	u, ok := body.(*Update)
+	sim.Assert(ok, "the message has no update")
+	return *u
+}
+
 // Pack returns the update as one number, which is 0 for the zero Update.
 func (u Update) Pack() uint64 {
 	return uint64(u.To.Key)<<21 | uint64(u.To.Cost)<<5 | uint64(u.To.Precedence)<<3 | uint64(u.Fields)
@@ -131,7 +140,7 @@ func (u Update) Canon(c *sim.Canon) {
 
 // Canon implements sim.Canonical. It writes the fields that are not zero.
 func (v Values) Canon(c *sim.Canon) {
-	if v != (Values{}) {
+	if v != (Values{}) { // Every fingerprint asks this of every row.
 		v.Changed().Canon(c)
 	}
 }

@@ -18,7 +18,8 @@ type (
 // have that fault.
 func Directives() []row {
 	return slices.Concat(endpointDirectives(), policyDirectives(), editDirectives(), clientDirectives(),
-		harness.Faults[*Cluster](), processDirectives(), diskDirectives(), raftDirectives(), sdkDirectives())
+		harness.Faults[*Cluster](), processDirectives(), diskDirectives(), raftDirectives(), sdkDirectives(),
+		updateDirectives())
 }
 
 // Forms returns the form of every directive.

@@ -161,7 +161,7 @@ func (l *Ledger) applyEntry(e *model.Entry, code model.Code) {
 func (l *Ledger) addFact(f Fact) { l.facts = append(l.facts, f) }
 
 // create applies the create of a database row. A failed create changes nothing, and a create of an existing id only
-// updates its generation and, if it has one, its values.
+// updates its generation and, if its router has sent it, its values.
 func (l *Ledger) create(e *model.Entry, code model.Code) {
 	old, exists := l.rows[e.Term]
 	switch {
@@ -170,7 +170,7 @@ func (l *Ledger) create(e *model.Entry, code model.Code) {
 	case exists:
 		before := old.Values
 		old.Gen = e.Gen
-		if e.Gen != 0 {
+		if e.Origin != model.ByAudit {
 			old.Values = e.Update.To
 		}
 		l.rows[e.Term] = old

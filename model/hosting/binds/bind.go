@@ -123,6 +123,7 @@ func (r *registry) takeOver(t, old *terminator) {
 	r.put(t)
 	r.notifyClosed(old, model.WhyNewer)
 	r.setState(old, model.Deleting, model.WhyNewer)
+	r.compareValues(t, old)
 	r.reconcileCreate(t, model.WhyReplacing)
 }
 

@@ -364,6 +364,7 @@ func (t *terminator) canon(c *sim.Canon, now sim.Time, params *model.Params) {
 		c.Flag("outstanding", true)
 		c.Same(func(c *sim.Canon) { c.Count("req", t.outstandingCreate, t.outstandingCreate) })
 	}
+	t.Values.Canon(c)
 	if t.recreateNeeded {
 		c.Flag("recreate", true)
 	}

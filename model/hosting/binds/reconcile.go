@@ -31,7 +31,10 @@ func (t *terminator) endOperationIfIdle() {
 // while a create is on its way, since the reply to that leads to markEstablished.
 func (r *registry) reconcileCreate(t *terminator, why model.Code) {
 	isOwed := t.state == model.Establishing || t.state == model.Established && t.recreateNeeded
-	if isOwed && !r.awaitsCreate(t) && r.applies(fixReconcileCreate) {
+	if t.recreateNeeded {
+		r.forgetLostCreate(t)
+	}
+	if isOwed && !r.awaitsCreate(t) && (t.recreateNeeded || r.applies(fixReconcileCreate)) {
 		r.establishAgain(t, why)
 		r.queueEstablish(t)
 	}

@@ -221,7 +221,7 @@ func (r *registry) sendCreateRequest(t *terminator) (sent bool) {
 	}
 	request := model.Msg{
 		Kind: model.CreateRequest, Req: r.env.NextReq(), Term: r.idForCreate(t), Service: t.Service, N: t.Index,
-		Router: r.env.Self(), Peer: t.Host, Token: t.Session,
+		Router: r.env.Self(), Peer: t.Host, Token: t.Session, Body: t.Values.Body(),
 	}
 	sent = r.env.Send(ctrl, request) == model.OK
 	if sent && r.has(fixRemoveWaitsForCreate) {
@@ -233,10 +233,16 @@ func (r *registry) sendCreateRequest(t *terminator) (sent bool) {
 // chooseController chooses whom to ask for a create (SelectModelUpdateCtrlCh): the controller that alone knows the
 // session, or the one for every change of the data model.
 func (r *registry) chooseController(t *terminator) sim.NodeID {
-	if issuer := t.Session.Issuer(); issuer != t.Host && issuer != 0 && !r.has(bugIgnoresSessionIssuer) {
-		return issuer
+	if r.needsIssuer(t) {
+		return t.Session.Issuer()
 	}
 	return r.env.ModelController()
+}
+
+// needsIssuer reports whether the router sends requests about t to the only controller that knows its session.
+func (r *registry) needsIssuer(t *terminator) bool {
+	issuer := t.Session.Issuer()
+	return issuer != t.Host && issuer != 0 && !r.has(bugIgnoresSessionIssuer)
 }
 
 func (r *registry) dequeue(t *terminator) {

@@ -37,6 +37,11 @@ const (
 	fixBackOff              model.Suspect = 64
 	fixRemoveWithoutTimeout model.Suspect = 66
 	fixResendLostRemoves    model.Suspect = 67
+	fixFollowerWritesUpdate model.Suspect = 32
+	fixRecordUpdates        model.Suspect = 73
+	fixTakeoverBringsValues model.Suspect = 74
+	fixReportRowValues      model.Suspect = 78
+	fixForgetLostCreate     model.Suspect = 79
 )
 
 func (r *registry) has(s model.Switch) bool { return core.On(r.env, s) }

@@ -1,6 +1,7 @@
 package core
 
 import (
+	"gyre/internal/zitibase/attr"
 	"gyre/model"
 	"gyre/sim"
 )
@@ -13,9 +14,10 @@ type Bind struct {
 	Service  model.ServiceID
 	Index    uint16 // of the listener, from model.SDKIndex on
 	Session  model.Token
-	Listener uint64 // the id of the listener; old SDKs have none (0)
-	Inspect  bool   // the SDK answers the question whether it listens
-	Typed    bool   // its answer has the type that every router takes (sdk-golang#902)
+	Listener uint64      // the id of the listener; old SDKs have none (0)
+	Inspect  bool        // the SDK answers the question whether it listens
+	Typed    bool        // its answer has the type that every router takes (sdk-golang#902)
+	Values   attr.Values // the cost, precedence and key
 }
 
 // SDK is the registry of the terminators that SDKs host on a router (router/xgress_edge). It stands beside the
@@ -27,6 +29,11 @@ type SDK interface {
 	Unbind(conn sim.ConnID, serial uint64)
 	Inspected(conn sim.ConnID, serial, sequence uint64, listens bool)
 	Closed(conn sim.ConnID)
+	// Update handles an SDK's new cost or precedence. UpdateFailed says that a request to update a terminator has been
+	// refused or has timed out, and RowHas what a controller has reported of its row.
+	Update(conn sim.ConnID, serial uint64, u attr.Update)
+	UpdateFailed(id model.TermID)
+	RowHas(id model.TermID, values attr.Values)
 	// Denied ends the binds of an SDK host that may no longer bind.
 	Denied(host sim.NodeID)
 	// Sessions lists the sessions for which is returns true. Ended ends the binds of a session that a controller has

@@ -2,6 +2,7 @@ package replication
 
 import (
 	"gyre/checker/internal/property"
+	"gyre/internal/zitibase/attr"
 	"gyre/internal/zitibase/ledger"
 	"gyre/model"
 	"gyre/sim"
@@ -17,6 +18,11 @@ const factor = 0x9e3779b97f4a7c15
 // rowSum is what a row adds to the sum.
 func rowSum(id model.TermID, service model.ServiceID, router sim.NodeID, n uint16) uint64 {
 	return mixBits(mixBits(uint64(id)) ^ uint64(service)<<48 ^ uint64(router)<<16 ^ uint64(n))
+}
+
+// valuesSum is what the cost, precedence and key of a row add to the sum.
+func valuesSum(id model.TermID, values attr.Values) uint64 {
+	return mixBits(values.Changed().Pack()) * (mixBits(uint64(id)) | 1)
 }
 
 // ruleSum returns what the policy for a service on a router adds to the checksum of a database: nothing if the service
@@ -46,9 +52,11 @@ func (x *replicated) updateSum(facts []ledger.Fact) {
 		row := &fact.Row
 		switch fact.Kind {
 		case ledger.Created:
-			x.sum += rowSum(row.Term, row.Service, row.Router, row.Index)
+			x.sum += rowSum(row.Term, row.Service, row.Router, row.Index) + valuesSum(row.Term, row.Values)
 		case ledger.Deleted:
-			x.sum -= rowSum(row.Term, row.Service, row.Router, row.Index)
+			x.sum -= rowSum(row.Term, row.Service, row.Router, row.Index) + valuesSum(row.Term, row.Values)
+		case ledger.Updated, ledger.Renewed:
+			x.sum += valuesSum(row.Term, row.Values) - valuesSum(row.Term, fact.Before)
 		case ledger.Ruled: // A policy was replaced.
 			x.sum += ruleSum(row.Router, row.Service, fact.Now) - ruleSum(row.Router, row.Service, fact.Was)
 		}
@@ -91,7 +99,7 @@ func (x *replicated) checkSnapshot(r *property.Run, s sim.Stamp, note *model.Msg
 	have := uint64(0)
 	for i := range snapshot.Rows {
 		stored := &snapshot.Rows[i]
-		have += rowSum(stored.Term, stored.Service, stored.Router, stored.N)
+		have += rowSum(stored.Term, stored.Service, stored.Router, stored.N) + valuesSum(stored.Term, stored.Values)
 	}
 	for i := range snapshot.Rules {
 		stored := &snapshot.Rules[i]

@@ -32,12 +32,15 @@ const (
 //
 // A cause outranks nearness: a cycle counts however many outside events occur during it, unless one of them can have
 // caused the delete. See explainedByEvent.
+//
+// A row that is updated without end oscillates too, although it is never deleted. See rewrites.
 type noSpin struct {
 	spins         []*spinState // by place; nil until the terminator first undoes itself
 	busiestPlace  int32        // the place with most cycles since the last outside event, or -1
 	busiestCycles uint64
 	isProven      bool // some terminator has spun
 	churn         churn
+	rewrites      rewrites
 	reasons       deleteReasons
 }
 
@@ -111,6 +114,10 @@ func (x *noSpin) Follow(r *property.Run, e *property.Event) {
 		if r.Clock.Settled() && e.Place == x.busiestPlace && x.busiestCycles >= cyclesToProveQuiet {
 			r.Lasso.RequestState(e.Place)
 		}
+	case property.ValuesWanted:
+		x.rewrites.recordChange(e.Msg)
+	case property.RowUpdated:
+		x.isProven = x.rewrites.recordWrite(r, e) || x.isProven
 	case property.RowDeleted:
 		x.reasons.add(r, e)
 		if r.View.PlaceAt(e.Place).Want == ledger.Wanted {
@@ -312,6 +319,9 @@ func (x *noSpin) Verdict(r *property.Run, end *property.End) verdict.Verdict {
 	}
 	worst, worstPlace, spinning := x.worstSpin(r, end.Places)
 	if worst == nil {
+		if v, found := x.rewrites.verdict(r, end.Places); found {
+			return v
+		}
 		// No spin is proven, but a terminator may be deleted so often that the property cannot be said to hold.
 		if v, undecided := x.churn.verdict(r, end.Places); undecided {
 			return v

@@ -93,8 +93,8 @@ var suspects = []suspect{
 	{73, "same-values", "a router loses a program's update of the cost or precedence"},
 	{74, "same-values", "a terminator that a bind takes over keeps the old cost, precedence and key"},
 	{75, "same-values", "a router creates a terminator again without the cost and precedence of its health check"},
-	{76, "same-values", "an operator's PUT of a terminator erases its key"},
 	{77, "same-values", "a restarted router's terminator keeps the precedence that an earlier health check has set"},
+	{79, "same-values", "a router holds back updates for ever, because the answer to a create was lost"},
 	{78, "same-values", "an older update of a terminator is written last, and nobody notices"},
 }
 

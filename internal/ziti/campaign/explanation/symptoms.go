@@ -37,6 +37,7 @@ var symptoms = []symptom{
 	{"Controllers get needless requests", []string{"asks-once", "more-creates", "more-removes", "more-refusals"}, true},
 	{"Controllers do needless work", []string{"more-checks", "more-writes", "store-rests"}, true},
 	{"A service is offered although its policies forbid that", []string{"no-forbidden"}, false},
+	{"A terminator keeps an old cost, precedence or key, so calls go astray or fail", []string{"same-values"}, false},
 	{"A terminator loses the precedence that an operator gave it", []string{"keeps-cost"}, false},
 	{"The cluster does not settle in time for a verdict", []string{"undecided"}, true},
 }

@@ -294,7 +294,9 @@ func fillPlaceholder(t *rapid.T, p *plan.Plan, at sim.Time, word string) string 
 		return key + "=" + sim.Duration(at.Add(sim.Duration(draw(int(sim.Minute), key)))).String()
 	case word == "SERVICE":
 		return p.Services[0].Name
-	case word == "on|off":
+	case word == "N":
+		return strconv.Itoa(draw(99, "number"))
+	case strings.Contains(word, "|") && word != "|":
 		return rapid.SampledFrom(strings.Split(word, "|")).Draw(t, "switch")
 	case word == "RELEASE":
 		return "ziti-1.8.0"

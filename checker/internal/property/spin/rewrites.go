@@ -1,0 +1,94 @@
+package spin
+
+import (
+	"fmt"
+
+	"gyre/checker/internal/phrase"
+	"gyre/checker/internal/property"
+	"gyre/checker/verdict"
+	"gyre/model"
+	"gyre/sim"
+)
+
+// rewritesToProve is how many updates of a row in one quiet phase prove an oscillation, if each comes after the
+// deadline for converging.
+const rewritesToProve = 4
+
+// rewrites finds rows that are updated without end. Such a row is never deleted, so it has no cycles to count, and it
+// does not matter whether the writes change it.
+//
+// The deadline does not grow with the number of updates that hosts have asked for, although a slow log may still be
+// working through them. So each change of values also explains one write to each row, however late.
+type rewrites struct {
+	series  map[int32]*rewriteSeries // by place
+	changes map[hostedService]uint64 // that hosts have made
+}
+
+// A hostedService is the terminator of a service with some index, on any router.
+type hostedService struct {
+	service model.ServiceID
+	index   uint16
+}
+
+// A rewriteSeries describes the updates of one terminator.
+type rewriteSeries struct {
+	writes      uint64 // in the whole run
+	phase       uint64 // the event that began the quiet phase of the late ones
+	late        uint64 // those after the deadline that no change explains
+	first, last sim.Stamp
+}
+
+func (s *rewriteSeries) isProven() bool { return s.late >= rewritesToProve }
+
+func (x *rewrites) recordChange(note *model.Msg) {
+	if x.changes == nil {
+		x.changes = map[hostedService]uint64{}
+	}
+	x.changes[hostedService{note.Service, note.N}]++
+}
+
+// recordWrite counts an update of a row, and reports whether the row is proven to oscillate.
+func (x *rewrites) recordWrite(r *property.Run, e *property.Event) bool {
+	if x.series == nil {
+		x.series = map[int32]*rewriteSeries{}
+	}
+	s := x.series[e.Place]
+	if s == nil {
+		s = new(rewriteSeries)
+		x.series[e.Place] = s
+	}
+	s.writes++
+	p := r.View.PlaceAt(e.Place)
+	if s.writes <= x.changes[hostedService{p.Service, p.Index}] || !r.PastDeadline(e.Place) {
+		return s.isProven()
+	}
+	switch phase := r.PhaseOf(e.Place).Event; {
+	case s.late == 0 || s.phase != phase && !s.isProven():
+		s.phase, s.late, s.first, s.last = phase, 1, e.Stamp, e.Stamp
+	case s.phase == phase:
+		s.late, s.last = s.late+1, e.Stamp
+	}
+	return s.isProven()
+}
+
+// verdict returns the violation for the first of the places whose row is proven to oscillate.
+func (x *rewrites) verdict(r *property.Run, places []int32) (v verdict.Verdict, found bool) {
+	for _, place := range places {
+		s := x.series[place]
+		if s == nil || !s.isProven() {
+			continue
+		}
+		length, id := s.last.At.Sub(s.first.At), r.View.PlaceAt(place).Newest
+		period := length / sim.Duration(s.late-1)
+		v = verdict.Verdict{
+			Status: verdict.Violated, Rung: verdict.Deadline, At: s.first.At, Step: s.first.Step, Period: period,
+			Length: length, Going: r.Now().Sub(s.last.At) <= 2*period, Breaches: s.late, Problem: "rewritten",
+			Subject: r.Subject(place, id), Early: s.last.At < r.View.Focus(),
+		}
+		v.Say(verdict.Sentence{Who: r.PlaceName(place), What: fmt.Sprintf(
+			"updated %s, every %s, from %s on, long after the last change or fault",
+			phrase.Times(s.late), phrase.Span(period), phrase.Time(s.first.At))})
+		return v, true
+	}
+	return verdict.Verdict{}, false
+}
