@@ -445,16 +445,18 @@ bugs:
 
   - name: S27
     fixed-after: *pre2
-    title: A repeated create leaks the rate limiter slot of its earlier attempt
+    title: A repeated create leaks a slot of the rate limiter, and a timeout does not count as congestion
     symptom: After lost answers, a router can send fewer creates at a time, for up to a minute.
     preconditions:
       - A create is repeated while its earlier attempt has had no answer.
     source:
       - at: ziti/router/xgress_edge_tunnel/fabric.go:332-336
         what: The new attempt overwrites the control of the earlier one, which stays taken until it expires.
+      - at: ziti/router/xgress_edge_tunnel/hosted.go:301-306
+        what: A removal that times out leaves the limiter's window as it is.
     facts: [{id: S27}]
-    scenario: scenarios/suspects/scenes/S27.txt
-    not-shown: No scenario is known in which this alone does harm.
+    scenario: scenarios/suspects/S27-unnoticed-congestion.txt
+    not-shown: The fix changes the router's limit in it. No scenario is known in which this bug alone does harm.
     fix: >-
       Both registries report the earlier attempt to the limiter as congestion, which frees its slot. They do the same for a
       create that succeeds only after 30 seconds, and for a removal that times out.
@@ -742,7 +744,7 @@ bugs:
         what: Such a leader answers an ER/T from its own database.
       - at: ziti/controller/handler_edge_ctrl/create_terminator_v2.go:224-235
         what: It does the same for the terminator of an SDK whose values are unchanged.
-    scenario: scenarios/suspects/S42-leader-behind.txt
+    scenario: scenarios/suspects/S42-deposed-leader.txt
     shows: linearizable
     upstream:
       - The comments at both places accept the window of a change of leader.
@@ -1053,8 +1055,8 @@ bugs:
       - at: ziti/router/xgress_edge/listener.go:1475-1490
         what: After a takeover, the router confirms the bind and queues no create.
     facts: [{id: S61}]
-    scenario: scenarios/suspects/S61.txt
-    shows: missing-ms
+    scenario: scenarios/suspects/S61-lost-in-takeover.txt
+    shows: reachable
     fix: A takeover queues the create of a terminator that is not established, unless one is outstanding (`reconcileCreate`).
 
   - name: S62
@@ -1072,8 +1074,8 @@ bugs:
       - at: ziti/router/xgress_edge/hosted.go:196-212
         what: The registry for SDKs does the same.
     facts: [{id: S62}]
-    scenario: scenarios/suspects/S62.txt
-    shows: orphan-ms
+    scenario: scenarios/suspects/S62-overtaken-create.txt
+    shows: no-orphan
     fix: In both registries, a removal stays queued, and waits up to 30 seconds for the answer to the latest create.
 
   - name: S63
@@ -1110,7 +1112,7 @@ bugs:
       - at: ziti/router/xgress_edge/hosted.go:897-904
         what: It does the same with a create that is answered busy.
     facts: [{id: S64}]
-    scenario: scenarios/suspects/S64.txt
+    scenario: scenarios/suspects/S64-program-storm.txt
     shows: no-storm
     fix: Each refusal doubles the pause before the next attempt for that terminator, from one second up to 30, with jitter.
 
@@ -1127,7 +1129,7 @@ bugs:
       - at: ziti/controller/handler_edge_ctrl/create_tunnel_terminator_v2.go:199-207
         what: The leader answers from its own database, without waiting until it has applied its log.
     facts: [{id: S65}]
-    scenario: scenarios/suspects/S65.txt
+    scenario: scenarios/suspects/S65-leader-behind.txt
     shows: linearizable
     fix: A new leader answers from its own database only after a raft barrier (`IsLeaderAndCaughtUp`). Until then it writes.
 
@@ -1144,13 +1146,15 @@ bugs:
       - at: ziti/router/xgress_edge/hosted.go:257-268
         what: It then requeues the removal, with the same timeout.
     facts: [{id: S66}]
-    scenario: scenarios/suspects/S66.txt
+    scenario: scenarios/suspects/S66-late-answer-to-program.txt
     shows: no-stuck
     fix: The removal goes to the leader, and has no timeout (`removeTerminatorsV2`).
 
   - name: S67
     title: The removal of an SDK terminator that is lost with its channel is not retried for two to three minutes
-    symptom: The terminator of a program that has ended stays for minutes, although the cluster has a new leader within seconds.
+    symptom: >-
+      The terminator of a program that has ended stays for minutes, although the cluster has a new leader within seconds. For up to
+      a minute the request also keeps its slot of the router's rate limiter, which can delay creates.
     preconditions:
       - A control channel breaks, or its controller dies, between a removal and its answer.
     source:
@@ -1160,8 +1164,8 @@ bugs:
         what: Only `scanForRetries` repeats it, once it is two minutes old.
     facts: [{id: S67}]
     versions: It came with the fix of S66. Before, the router asked again after five seconds.
-    scenario: scenarios/suspects/S67.txt
-    shows: orphan-ms
+    scenario: scenarios/suspects/S67-lost-removal.txt
+    shows: reachable
     fix: When a control channel is lost, requeue the removals that are waiting for an answer on that channel.
 
   - name: S68
@@ -1181,8 +1185,8 @@ bugs:
         what: The router leaves such a create to its scan, and ends the bind at the third refusal.
     facts: [{id: S68}]
     versions: It came with the fix of S32. Before, the terminator did not come back at all.
-    scenario: scenarios/suspects/S68.txt
-    shows: missing-ms
+    scenario: scenarios/suspects/S68-failed-update.txt
+    shows: reachable
     fix: If the update finds no terminator, create it.
 
   - name: S69
@@ -1201,8 +1205,8 @@ bugs:
       - *counted
     facts: [{id: S69}]
     versions: It came with the fix of S32. Before, the follower confirmed the terminator from its own database.
-    scenario: scenarios/suspects/S69.txt
-    shows: reachable
+    scenario: scenarios/suspects/S69-refused-while-read-only.txt
+    shows: no-orphan
     fix: >-
       If the cluster has been read-only for five seconds, and no value has changed, a follower that has applied its log confirms the
       terminator without a write. Otherwise it does not answer, so that the router counts no refusal.
@@ -1302,7 +1306,7 @@ bugs:
     source:
       - at: ziti/router/xgress_edge/hosted.go:1657-1689
         what: A validation establishes the terminator, and leaves its create outstanding.
-      - at: ziti/router/xgress_edge/listener.go:1665-1671
+      - at: ziti/router/xgress_edge/fabric.go:173-180
         what: While a create is outstanding, an update is only recorded, for the create that is to follow its answer.
       - at: ziti/router/xgress_edge/hosted.go:966-983
         what: The scan passes over established terminators.
