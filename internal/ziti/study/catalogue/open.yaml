@@ -994,7 +994,7 @@ bugs:
       - at: ziti/router/handler_ctrl/update_ctrl_addresses.go:99-102
         what: That list replaces the router's.
     facts: [{id: S58}]
-    scenario: scenarios/suspects/S58.txt
+    scenario: scenarios/suspects/S58-dropped-leader.txt
     shows: reachable
     fix: Only a leader's list with a newer index removes controllers. Any other is merged with what the router has.
 
@@ -1013,7 +1013,7 @@ bugs:
         what: It dials again only a controller from a list of members, and a standalone controller sends no such list.
     facts: [{id: S59}]
     versions: The fix of ziti#4247 caused it.
-    scenario: scenarios/suspects/S59.txt
+    scenario: scenarios/suspects/S59-never-redialled.txt
     shows: reachable
     fix: >-
       After thirty silent seconds the channel reconnects, and it is closed only after thirty more. Until a leader has sent a list,
@@ -1034,7 +1034,7 @@ bugs:
       - at: ziti/router/handler_ctrl/update_ctrl_addresses.go:99-102
         what: A leader's list with a higher index replaces the router's.
     facts: [{id: S60}]
-    scenario: scenarios/suspects/S60.txt
+    scenario: scenarios/suspects/S60-members-of-a-snapshot.txt
     shows: reachable
     fix: >-
       At its start, a controller adopts raft's latest configuration, or waits until that is committed (`syncFsmConfiguration`). A
@@ -1092,7 +1092,7 @@ bugs:
       - at: ziti/controller/network/network.go:874-912
         what: "`selectPath` considers every terminator whose router is connected."
     facts: [{id: S63}]
-    scenario: scenarios/suspects/S63.txt
+    scenario: scenarios/suspects/S63-closing-terminator.txt
     shows: reachable
     fix: >-
       The router answers that the terminator is unusable. For a minute, the controller that gets this answer chooses it only if
@@ -1224,7 +1224,7 @@ bugs:
       - at: ziti/controller/handler_edge_ctrl/create_terminator_v2.go:110-117
         what: A later create carries the values of the bind, and the controller writes them back.
     facts: [{id: S73}]
-    scenario: scenarios/suspects/S73.txt
+    scenario: scenarios/suspects/S73-lost-update.txt
     shows: same-values
     fix: The router records the values first, and every later create carries them. After a failed update it sends such a create.
 
@@ -1240,7 +1240,7 @@ bugs:
       - at: ziti/controller/handler_edge_ctrl/create_terminator_v2.go:110-117
         what: A later create corrects the cost and precedence, but never the peer data, which has the key.
     facts: [{id: S74}]
-    scenario: scenarios/suspects/S74.txt
+    scenario: scenarios/suspects/S74-stale-key.txt
     shows: same-values
     fix: If the values differ, the router creates the terminator again under its id, and the controller writes all three.
 
@@ -1258,7 +1258,7 @@ bugs:
       - at: ziti/router/xgress_edge_tunnel/hosted.go:518-532
         what: Every create carries those of the host configuration.
     facts: [{id: S75}]
-    scenario: scenarios/suspects/S75.txt
+    scenario: scenarios/suspects/S75-forgotten-health.txt
     shows: same-values
     fix: The router records the values of each update, and every later create carries them.
 
@@ -1275,7 +1275,7 @@ bugs:
       - &changes
         at: ziti/tunnel/health/health.go:87-101
         what: A health check sends only what differs from the values that it last sent, or began with.
-    scenario: scenarios/suspects/S77.txt
+    scenario: scenarios/suspects/S77-failed-for-ever.txt
     shows: same-values
     fix: Let the create of an ER/T give its values to an existing terminator, as that of an SDK does.
 
@@ -1290,7 +1290,7 @@ bugs:
       - at: ziti/controller/handler_edge_ctrl/common.go:652-659
         what: An update has no sequence number, so the controller writes it whenever it comes, even after the router has given up.
       - *changes
-    scenario: scenarios/suspects/S78.txt
+    scenario: scenarios/suspects/S78-late-update.txt
     shows: same-values
     fix: >-
       Controllers tell a router the values of a terminator when they change, and when it connects. If they differ from its own, the
@@ -1312,7 +1312,7 @@ bugs:
         what: The scan passes over established terminators.
     facts: [{id: S79}]
     versions: It came with the fix of S73.
-    scenario: scenarios/suspects/S79.txt
+    scenario: scenarios/suspects/S79-held-back-update.txt
     shows: same-values
     fix: Do not let the new values of an established terminator wait for the answer to its create.
 
