@@ -1263,7 +1263,7 @@ bugs:
     fix: The router records the values of each update, and every later create carries them.
 
   - name: S77
-    title: A restarted ER/T keeps the precedence that an earlier health check has set
+    title: Once S06 is fixed, a restarted ER/T keeps the precedence of an earlier health check
     symptom: A host is healthy again, and its terminator stays failed, so it gets no dials while another host works.
     preconditions:
       - A health check has changed the cost or precedence of an ER/T's terminator.
@@ -1276,7 +1276,7 @@ bugs:
         at: ziti/tunnel/health/health.go:87-101
         what: A health check sends only what differs from the values that it last sent, or began with.
     scenario: scenarios/suspects/S77-failed-for-ever.txt
-    shows: same-values
+    not-shown: S06 hides the bug. The run violates `same-values` with `--without S06`, and passes with `--without S06,S77`.
     fix: Let the create of an ER/T give its values to an existing terminator, as that of an SDK does.
 
   - name: S78
