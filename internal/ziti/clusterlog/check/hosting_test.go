@@ -4,6 +4,8 @@ import (
 	"encoding/json"
 	"fmt"
 	"io"
+	"maps"
+	"slices"
 	"strings"
 	"testing"
 
@@ -109,5 +111,68 @@ func TestReasonOfARefusalDecidesItsExplanation(t *testing.T) {
 	report, outcome := checkLine(t, logFormats["JSON"](logEntry{newSDK, session, "error", gone, noSession}))
 	if outcome != cli.Inconclusive || !strings.Contains(report, "It is not sdk-golang#238, which v2.0.0-pre4 does not have") {
 		t.Errorf("the version of the SDK does not rule its old bug out: %v: %s", outcome, report)
+	}
+}
+
+func TestMessagesOfTheNewestVersionsHaveTheirOwnExplanations(t *testing.T) {
+	const function = "github.com/openziti/ziti/v2/router/xgress_edge.(*dialer).Dial"
+	for _, c := range []struct{ field, value, message, want string }{
+		{"serviceId", "s1", "edge router does not have bind access to service", "no policy that lets the router host"},
+		{"serviceId", "s1", "edge router does not have dial access to service", "no service policy of type Dial"},
+		{"routerId", "r1", "edge router identity is disabled", "identity of a router is disabled"},
+		{"terminatorId", "t1", "identity r1 is disabled", "identity of a router is disabled"},
+		{"error", "bad wire format", "error unmarshalling remove terminators v2 response", "request to delete"},
+		{"a", "b", "failed to send remove terminators v2 request, channel too busy", "could not delete terminators"},
+		{"terminator", "t1", "terminator update failed, re-creating terminator", "in a create with the same id"},
+		{"terminator", "t1", "terminator update failed", "by the old ones"},
+		{"a", "b", "could not renew the API Session Certificate, retrying in 5s", "could not renew the certificate"},
+		{"error", "host for terminator 't1' has closed its connection", "failed to dial", "avoids the terminator"},
+		{"error", "tunnel terminator for destination t1 is being removed", "failed to dial", "avoids the terminator"},
+		{"error", "tunnel terminator for destination t1 not found", "failed to dial", "deletes it after the call"},
+		{"a", "b", "no heartbeat response from controller since reconnecting, closing control channel", "Nothing has passed"},
+		{"sessionType", "Bind", "access and service tokens do not match", "belongs to another identity"},
+	} {
+		for name, format := range logFormats {
+			report, _ := checkLine(t, format(logEntry{"dialer.go:1", function, c.field, c.value, c.message}))
+			if !strings.Contains(report, c.want) {
+				t.Errorf("%+v in %s: %s", c, name, report)
+			}
+		}
+	}
+}
+
+// Since 8415a7dbf, lines have the fields of a session in place of its token. Among them are times, which must not be
+// taken for that of the line, and ids, which relate an unknown error to a message.
+func TestFieldsOfASessionRelateLines(t *testing.T) {
+	fields := func(session string) map[string]string {
+		return map[string]string{
+			"apiSessionExpiresAt": "2027-03-01T00:00:00Z", "apiSessionType": "JWT", "serviceSessionType": "JWT",
+			"sessionId": session, "sessionIssuedAt": "2026-01-01T00:00:00Z", "sessionType": "Bind",
+		}
+	}
+	formats := map[string]func(minute int, session, message string) string{
+		"JSON": func(minute int, session, message string) string {
+			entry := fields(session)
+			entry["func"], entry["level"], entry["msg"] = "github.com/openziti/ziti/v2/router.f", "error", message
+			entry["time"] = fmt.Sprintf("2026-12-01T09:%02d:00.000Z", minute)
+			line, _ := json.Marshal(entry)
+			return string(line) + "\n"
+		},
+		"console": func(minute int, session, message string) string {
+			text, entry := "", fields(session)
+			for _, name := range slices.Sorted(maps.Keys(entry)) {
+				text += " " + name + "=[" + entry[name] + "]"
+			}
+			return errorAt(float64(60*minute), "ziti/v2/router.f: {"+text[1:]+"} "+message)
+		},
+	}
+	for name, line := range formats {
+		for session, want := range map[string]bool{"s-one": true, "s-two": false} {
+			log := line(1, session, "the vault is sealed") + line(31, "s-one", "invalid session")
+			report, _ := checkFiles(t, Options{}, log)
+			if got := strings.HasPrefix(report, suspectsHead+" the vault is sealed a.log:1"); got != want {
+				t.Errorf("in %s, after an error in %s: %s", name, session, report)
+			}
+		}
 	}
 }

@@ -205,6 +205,7 @@ var routers = []Message{
 	}}},
 	{Text: "heartbeat not received in time, closing control channel", Sure: silent, Causes: silence},
 	{Text: "no heartbeat response from controller in time", Sure: silent, Causes: silence},
+	{Text: "no heartbeat response from controller since reconnecting", Sure: silent, Causes: silence[:1]},
 	{Text: "gap detected in data model events", Causes: []Cause{{
 		Why:   "The router has missed a change of services or policies, and asks for it again.",
 		Until: "wait.",

@@ -8,12 +8,20 @@ var calls = []Message{
 			"The controller deletes it after the call that failed.",
 		Until: "if no other program hosts the service, start it again. Otherwise the next call succeeds.",
 	}}},
+	{Text: "host for terminator '", Causes: closing},
+	{Text: "tunnel terminator for destination", With: []string{"is being removed"}, Causes: closing},
 	{Text: "tunnel terminator for destination", Causes: []Cause{{
 		Certain: true, Impact: Unrelated,
 		Why: "A terminator is left over: its router does not host the service any more. The controller deletes it after " +
 			"the call that failed.",
 		Until: "if the router should still host the service, look at its service policy: ziti edge policy-advisor " +
 			"identities ROUTER SERVICE.",
+	}}},
+	{Text: "edge router does not have dial access to service", Causes: []Cause{{
+		Certain: true, Impact: OnCalls,
+		Why: "A router's tunneler has called a service, and the controller finds no service policy of type Dial for it. " +
+			"Terminators are not the cause.",
+		Until: "ziti edge policy-advisor identities ROUTER SERVICE says what is missing.",
 	}}},
 	{Text: "not in allowed port ranges", Causes: []Cause{{
 		Certain: true,
@@ -126,3 +134,10 @@ var (
 		Impact: OnCalls,
 	}}
 )
+
+var closing = []Cause{{
+	Certain: true, Impact: Unrelated,
+	Why: "A call has met a terminator whose host is gone, and which its router is about to delete. A controller that " +
+		"knows this answer avoids the terminator for a minute.",
+	Until: "if no other host has the service, start this one again. Otherwise the next call succeeds.",
+}}

@@ -4,10 +4,12 @@ package message
 // bind fails. The update tool of package facts collects those texts from the sources, and fails if one has no row.
 
 // aboutHosting has what shows that a line is about hosting: the field or the operation in a line of a controller, the
-// function of a router, and the messages with which the Go SDK passes a reason on. Many reasons refuse calls, too.
+// function of a router, the messages with which the Go SDK passes a reason on, and the type of the session, which lines
+// have in place of its token since 8415a7dbf. Many reasons refuse calls, too.
 var aboutHosting = []string{
 	"terminatorId", "create.terminator", "reateTerminator", "reateTunnelTerminator",
 	"processBind", "hosting error: ", "bind request ", "creating listener ", "establish listener",
+	"sessionType=[Bind]", "sessionType=Bind", `"sessionType":"Bind"`,
 }
 
 // specific has messages, mostly of processes that exit, whose lines also contain the text of a more general row.
@@ -32,6 +34,7 @@ var specific = []Message{
 		Until: "upgrade the controllers before the routers.",
 	}}},
 	{Text: "rejecting bind, invalid session type", Causes: wrongType},
+	{Text: "failed to send remove terminators v2 request", Quote: true, Causes: undeleted},
 	{Text: "could not get identity during run", Causes: []Cause{{
 		Certain: true,
 		Why:     "The program has crashed: it hosts under an instance name, and could not load its certificate to sign it.",
@@ -105,6 +108,18 @@ var reasons = []Message{
 		Why:     "The controller could not read the policies from its database, and so has refused the terminator.",
 		Until:   "wait for the next attempt. If the error stays, look at the disk of that controller.",
 	}}},
+	{Text: "edge router does not have bind access to service", Sure: "A controller refuses a terminator of a router, " +
+		"because it finds no policy that lets the router host the service.", Causes: []Cause{{
+		Why:   "The router's service policy of type Bind was taken away, and the router had not heard of that yet.",
+		Until: advisor,
+		If:    "the advisor finds something missing",
+	}, {
+		Why:   "The policy is new, and this controller is behind the others.",
+		Until: "wait: the router asks again in two to three minutes.",
+		If:    "there are several controllers, and the policy was edited a moment before",
+	}}},
+	{Text: "edge router identity is disabled", Causes: disabledRouter},
+	{Text: " is disabled", With: aboutHosting, Quote: true, Causes: disabledRouter},
 	{Text: "provided terminator id is blank", Causes: []Cause{{
 		Scenario: "blank-id", Facts: []string{"B16"}, In: Router,
 		Why:   "The router has asked for a terminator that it had closed meanwhile (ziti#1685).",
@@ -213,6 +228,24 @@ var mishaps = []Message{
 	{Text: "failure removing terminators", Quote: true, Causes: undeleted},
 	{Text: "failed to send RemoveTerminatorsRequest", Quote: true, Causes: undeleted},
 	{Text: "unable to queue remove terminators operation", Quote: true, Causes: undeleted},
+	{Text: "terminator update failed, re-creating terminator", Quote: true, Causes: []Cause{{
+		Certain: true, Impact: Unrelated,
+		Why: "A router could not write a new cost or precedence of a program's terminator. It sends them again, in a " +
+			"create with the same id.",
+		Until: "wait. If it recurs, check that the controllers have a leader: ziti agent cluster list.",
+	}}},
+	{Text: "terminator update failed", Quote: true, Causes: []Cause{{
+		Certain: true, Impact: Unrelated,
+		Why: "A router could not write a new cost or precedence of a terminator, so the controllers may still choose it by " +
+			"the old ones.",
+		Until: "compare them with what the host has set: ziti edge list terminators. If they differ, restart the host.",
+	}}},
+	{Text: "could not renew the API Session Certificate", Quote: true, Causes: []Cause{{
+		Certain: true, Impact: Consequence,
+		Why: "The program could not renew the certificate that it shows to routers, and tries again. Once the old one has " +
+			"expired, routers do not let it in.",
+		Until: "if the message recurs, check that the program reaches a controller and is logged in.",
+	}}},
 	{Text: "hosted service registry has been shutdown", Causes: stopping},
 	{Text: "error, cancelling processing", With: aboutHosting, Quote: true, Causes: stopping},
 	{Text: "timed out sending listener ", Quote: true, Causes: []Cause{{
@@ -230,6 +263,11 @@ var mishaps = []Message{
 	{Text: "could not unmarshal CreateT", Quote: true, Causes: garbled},
 	{Text: "failed to unmarshal create terminator message", Quote: true, Causes: garbled},
 	{Text: "error unmarshalling create terminator v2 response", Quote: true, Causes: garbled},
+	{Text: "error unmarshalling remove terminators v2 response", Quote: true, Causes: []Cause{{
+		Certain: true, Impact: Unrelated,
+		Why:   "A router could not read a controller's answer to its request to delete terminators. It asks again later.",
+		Until: garbled[0].Until,
+	}}},
 	{Text: "failed to marshal CreateTunnelTerminatorResponse", Quote: true, Causes: garbled},
 	{Text: "connId not set. unable to process bind message", Causes: garbled},
 	{Text: "unexpected response to connect attempt", With: []string{".listen", "establish listener", "creating listener "},
@@ -332,6 +370,11 @@ var (
 		Why:   "The service is new, and this controller is behind the others.",
 		Until: "a router asks again in two to three minutes. Restart a program.",
 		If:    "there are several controllers, and the service was created a moment before",
+	}}
+	disabledRouter = []Cause{{
+		Certain: true,
+		Why:     "The identity of a router is disabled, so the controllers let its tunneler neither host nor call a service.",
+		Until:   "enable the identity that has the router's id, through the management API.",
 	}}
 	badToken = []Cause{{
 		Why:   "What the program sent is no session that a controller of this network has signed.",
