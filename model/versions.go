@@ -120,8 +120,7 @@ func (v Versions) switchableBugs() Switches {
 
 // Differences describes for the user how these OpenZiti versions differ from the simulated release that stands for
 // them: the command-line flags that close the gap, the bugs that they have fixed, and those that no flag can add.
-// Each of the
-// settings is a name=value pair, and is shown as a --set flag.
+// Each of the settings is a name=value pair, and is shown as a --set flag.
 func (v Versions) Differences(settings []string) string {
 	var parts, flags []string
 	if on := v.switchableBugs(); !on.Empty() {
@@ -133,7 +132,8 @@ func (v Versions) Differences(settings []string) string {
 	if flags != nil {
 		parts = append(parts, "with "+strings.Join(flags, " "))
 	}
-	if fixed := v.Fixed; !fixed.Empty() {
+	backported := fixesIn(v.First).OfKind(SuspectFix).Minus(v.Algorithm().Fixes())
+	if fixed := v.Fixed.Union(backported); !fixed.Empty() {
 		parts = append(parts, "without "+fixed.String())
 	}
 	if missing := v.Extra.Minus(v.switchableBugs()); !missing.Empty() {
@@ -185,13 +185,7 @@ func (v Versions) differencesForNote(name string, userSettings []string) string 
 // know that version. first is the oldest of the versions that a stands for.
 func describeChoice(name, first string, a Algorithm) string {
 	nearest, known := facts.Known("ziti", name)
-	unread, isUnread := facts.UnreadAt(name)
-	if isUnread {
-		nearest += " with later fixes"
-	}
 	switch {
-	case isUnread && unread.Version == name:
-		return fmt.Sprintf("%s is known only from pull requests. It is run as %s: %s", name, nearest, a.Name)
 	case slices.Compare(facts.Numbers(name), facts.Numbers(first)) < 0:
 		return fmt.Sprintf("%s is older than any version in the model, and is run as the nearest, %s", name, a.Name)
 	case known == facts.Released:
@@ -245,10 +239,6 @@ func versionsContaining(name string) Versions {
 				row.Facts += f.ID + " "
 			}
 		}
-	}
-	if unread, ok := facts.UnreadAt(name); ok {
-		lost := func(id string) bool { return slices.Contains(strings.Fields(unread.Without), id) }
-		row.Facts = strings.Join(slices.DeleteFunc(strings.Fields(row.Facts), lost), " ")
 	}
 	return mapToRelease(row)
 }

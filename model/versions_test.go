@@ -2,6 +2,7 @@ package model
 
 import (
 	"slices"
+	"strings"
 	"testing"
 
 	"gyre/internal/zitibase/facts"
@@ -59,21 +60,16 @@ func TestForVersion(t *testing.T) {
 			"v2.0.3 is run as ziti-2.1.0 (with --bug B40,B44,B45,B46)",
 		},
 		{"2.1.0-pre2", "ziti-2.1.0", "v2.1.0-pre2 is run as ziti-2.1.0"},
+		{"2.0.5", "ziti-2.1.0+B40", "v2.0.5 is run as ziti-2.1.0 (with --bug B40)"},
+		{"2.0.8", "ziti-2.1.0+B40", "v2.0.8 is run as ziti-2.1.0 (with --bug B40; without S27,S59,S62,S64,S66)"},
+		{"2.1.0-pre3", "ziti-2.1.0-pre4", "v2.1.0-pre3 is run as ziti-2.1.0-pre4"},
 		{
-			"2.0.5", "ziti-2.1.0+B40", "v2.0.5 is known only from pull requests. It is run as v2.0.3 with later fixes: " +
-				"ziti-2.1.0 (with --bug B40)",
+			"2.2.0", "ziti-2.1.0-pre4",
+			"v2.2.0 is newer than what Gyre knows, of 21 December 2026. It is run as v2.1.0-pre4: ziti-2.1.0-pre4",
 		},
 		{
-			"2.0.8", "ziti-2.1.0+B40", "v2.0.8 is newer than what Gyre knows, of 22 August 2026. It is " +
-				"run as v2.0.3 with later fixes: ziti-2.1.0 (with --bug B40)",
-		},
-		{
-			"2.2.0", "ziti-2.1.0",
-			"v2.2.0 is newer than what Gyre knows, of 22 August 2026. It is run as v2.1.0-pre2: ziti-2.1.0",
-		},
-		{
-			"1.6.99", "ziti-1.8.0+B57", "v1.6.99 is newer than what Gyre knows, of 22 August 2026. It is run as v1.6.20: " +
-				"ziti-1.8.0 (with --bug B57; without B41,B49)",
+			"1.6.99", "ziti-1.8.0", "v1.6.99 is newer than what Gyre knows, of 21 December 2026. It is run as v1.6.23: " +
+				"ziti-1.8.0 (without B41,B49,S58,S61)",
 		},
 		{"1.6.4", "ziti-1.4.0", "v1.6.4 is in no release. It is run as v1.6.3: ziti-1.4.0 (with --set " +
 			"snapshot-every=500)"},
@@ -105,6 +101,66 @@ func TestFullNameIsWhatTheUserHasWritten(t *testing.T) {
 	for _, name := range []string{"", "+B24", "1.2.2-S11", "1.4.0-pre+x", "2.0.3+"} {
 		if a, ok := ByFullName(name); ok {
 			t.Errorf("ByFullName(%q) = %q", name, a.FullName())
+		}
+	}
+}
+
+// The expectations were read in the diffs of OpenZiti's commits, and do not come from the tables.
+func TestWhichVersionHasWhichFix(t *testing.T) {
+	versions := strings.Fields("1.6.20 1.6.21 1.6.22 1.6.23 1.7.2 2.0.3 2.0.4 2.0.5 2.0.6 2.0.7 2.0.8 2.0.9 " +
+		"2.1.0-pre1 2.1.0-pre2 2.1.0-pre3 2.1.0-pre4")
+	// Each version above has a letter: b if it has the bug, f if it has the fix, and - if it has never had the bug.
+	for ids, want := range map[string]string{
+		"B40":                 "bbbb b bbbbbbb bfff",
+		"B42 B43":             "bbbf b bffffff bfff",
+		"B45":                 "bbbb b bffffff bfff",
+		"B44 B46":             "---- - bffffff bfff",
+		"B56":                 "---- - bbfffff bbff",
+		"B57":                 "bbff b fffffff ffff",
+		"S59":                 "---- - -bbbfff -bff",
+		"S27 S62 S64 S66":     "bbbb b bbbbfff bbff",
+		"S58 S61":             "bbbf b bbbbbbf bbff",
+		"no-controllers":      "bbbf b bbbbbbf bbff",
+		"S02 S32 S46 S60 S65": "bbbb b bbbbbbf bbff",
+		"S63":                 "bbbb b bbbbbbb bbff",
+	} {
+		for id := range strings.FieldsSeq(ids) {
+			fact := facts.Of(id)
+			for i, letter := range strings.ReplaceAll(want, " ", "") {
+				version := "v" + versions[i]
+				if _, status := facts.Known("ziti", version); status != facts.Released {
+					t.Fatalf("%s is not known", version)
+				}
+				if has, hasFix := fact.Has(version), fact.HasFix(version); has != (letter == 'b') || hasFix != (letter == 'f') {
+					t.Errorf("%s has %s: %t, and its fix: %t; want %c", version, id, has, hasFix, letter)
+				}
+				a, _, _ := ForVersion(version)
+				runsWithFix := slices.Contains(strings.Split(a.Fixes().String(), ","), id)
+				if id[0] == 'S' && runsWithFix != (letter == 'f') {
+					t.Errorf("%s runs with the fix of %s: %t; want %c", version, id, runsWithFix, letter)
+				}
+			}
+		}
+	}
+}
+
+// A release stands for older versions with backports too, but it is the model of the last of them.
+func TestReleaseHasTheFixesOfItsVersions(t *testing.T) {
+	last := map[Release]string{}
+	for _, v := range AllVersions() {
+		last[v.Release] = v.Last
+		for _, version := range []string{v.First, v.Last} {
+			if surplus := v.Algorithm().Fixes().Minus(fixesIn(version)); !surplus.Empty() {
+				t.Errorf("%s has the fixes %s, which %s lacks", v.Algorithm().Name, surplus, version)
+			}
+		}
+		if first, last := fixesIn(v.First), fixesIn(v.Last); first != last {
+			t.Errorf("%s has the fixes %s and %s has %s, but they are in one range", v.First, first, v.Last, last)
+		}
+	}
+	for _, a := range currentAlgorithms() {
+		if want := fixesIn(last[a.Release]); last[a.Release] == "" || a.Fixes() != want {
+			t.Errorf("%s has the fixes %s, and its last version %q has %s", a.Name, a.Fixes(), last[a.Release], want)
 		}
 	}
 }

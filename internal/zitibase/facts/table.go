@@ -339,11 +339,13 @@ func All() []Fact {
 		},
 		{
 			ID: "B43", In: "ziti", Issue: "ziti#4196", Evidence: "commit", Open: false,
-			Ranges:     []Range{{"v1.4.0", "v2.0.3"}, {"v2.1.0-pre1", "v2.1.0-pre1"}},
-			Fixed:      []string{"v2.0.4", "v2.1.0-pre2"},
+			Ranges:     []Range{{"v1.4.0", "v1.6.22"}, {"v1.7.0", "v2.0.3"}, {"v2.1.0-pre1", "v2.1.0-pre1"}},
+			Fixed:      []string{"v1.6.23", "v2.0.4", "v2.1.0-pre2"},
 			Introduced: "2025-02-25",
 			Source: "from ec57c80ff (v1.4.0) to d50ff07db (v2.1.0-pre2), " +
-				"c3712949c (v2.0.4), in env/ctrls.go:Add",
+				"c3712949c (v2.0.4), 07af702d5 (v1.6.23), in " +
+				"env/ctrls.go:Add; 07af702d5 was written anew for its " +
+				"release line",
 		},
 		{
 			ID: "B44", In: "ziti", Issue: "ziti#4196", Evidence: "commit", Open: false,
@@ -469,18 +471,8 @@ func All() []Fact {
 			Introduced: "2025-02-25",
 			Source: "since ec57c80ff (v1.4.0), in " +
 				"tunnel_v2/hosted.go:RemoveTerminatorsRateLimited; services " +
-				"that routers host",
-		},
-		{
-			ID: "S11-programs", In: "ziti", Issue: "ziti#4156", Evidence: "commit", Open: false,
-			Ranges:     []Range{{"v0.33.0", "v2.0.6"}, {"v2.1.0-pre1", "v2.1.0-pre2"}},
-			Fixed:      []string{"v2.0.7", "v2.1.0-pre3"},
-			Introduced: "2024-02-16",
-			Source: "from fab81e4cd (v0.33.0) to 444999bc5 (v2.1.0-pre3), " +
-				"0e788171a (v2.0.7), in " +
-				"xgress_edge/hosted.go:RemoveTerminatorsRateLimited, " +
-				"xgress_edge/hosted.go:evaluateDeleteQueue; services that " +
-				"programs host; the same as S64",
+				"that routers host; for those of programs: ziti v0.33.0 to " +
+				"v2.0.6 and v2.1.0-pre1 to v2.1.0-pre2",
 		},
 		{
 			ID: "S24", In: "ziti", Issue: "none", Evidence: "text", Open: true,
@@ -615,20 +607,17 @@ func All() []Fact {
 			Ranges: []Range{{"", "v2.0.8"}, {"v2.1.0-pre1", "v2.1.0-pre2"}},
 			Fixed:  []string{"v2.0.9", "v2.1.0-pre3"},
 			Source: "until 05a6bc23b (v2.1.0-pre3), 0c39bf5fa (v2.0.9), in " +
-				"create_terminator_v2.go:applyToExisting, " +
-				"create_tunnel_terminator_v2.go:readExistingTerminator; the " +
-				"backport af71f7a5d lets a follower confirm from its copy as " +
-				"before",
+				"create_terminator_v2.go:applyToExisting",
 		},
 		{
 			ID: "S46", In: "ziti", Issue: "ziti#4573, ziti#4753", Evidence: "commit", Open: false,
 			Ranges:     []Range{{"v1.3.0", "v2.0.8"}, {"v2.1.0-pre1", "v2.1.0-pre2"}},
 			Fixed:      []string{"v2.0.9", "v2.1.0-pre3"},
-			Introduced: "2025-01-09",
-			Source: "from 5429ce506 (v1.3.0) to 942d1a72b (v2.1.0-pre3), " +
-				"4da6c79b5 (v2.0.9), in " +
-				"update_ctrl_addresses.go:HandleReceive, " +
-				"update_ctrl_addresses.go:applyLeaderList",
+			Introduced: "2025-01-10",
+			Source: "from f147fc6b9 (v1.3.0) to 2fa704324 (v2.1.0-pre3), " +
+				"6a2015dcd (v2.0.9), in raft/fsm.go:loadServers, " +
+				"update_ctrl_addresses.go:applyLeaderList; 942d1a72b began " +
+				"the fix",
 		},
 		{
 			ID: "S58", In: "ziti", Issue: "ziti#4573", Evidence: "commit", Open: false,
@@ -655,8 +644,7 @@ func All() []Fact {
 			Introduced: "2025-01-10",
 			Source: "from f147fc6b9 (v1.3.0) to 2fa704324 (v2.1.0-pre3), " +
 				"6a2015dcd (v2.0.9), in raft/fsm.go:loadServers, " +
-				"raft/raft.go:syncFsmConfiguration; the backport 8ad49dcfe " +
-				"only distrusts a list that lacks its sender",
+				"raft/raft.go:syncFsmConfiguration",
 		},
 		{
 			ID: "S61", In: "ziti", Issue: "ziti#4580", Evidence: "commit", Open: false,
@@ -692,11 +680,11 @@ func All() []Fact {
 				"xgress_edge/fabric.go:scheduleRetryBackoff",
 		},
 		{
-			ID: "S65", In: "ziti", Issue: "ziti#4156", Evidence: "commit", Open: false,
-			Ranges: []Range{{"", "v2.0.6"}, {"v2.1.0-pre1", "v2.1.0-pre2"}},
-			Fixed:  []string{"v2.0.7", "v2.1.0-pre3"},
-			Source: "until 444999bc5 (v2.1.0-pre3), 0e788171a (v2.0.7), in " +
-				"raft/raft.go:IsLeaderAndCaughtUp",
+			ID: "S65", In: "ziti", Issue: "ziti#4580", Evidence: "commit", Open: false,
+			Ranges: []Range{{"", "v2.0.8"}, {"v2.1.0-pre1", "v2.1.0-pre2"}},
+			Fixed:  []string{"v2.0.9", "v2.1.0-pre3"},
+			Source: "until 05a6bc23b (v2.1.0-pre3), 0c39bf5fa (v2.0.9), in " +
+				"create_tunnel_terminator_v2.go:readExistingTerminator",
 		},
 		{
 			ID: "S66", In: "ziti", Issue: "ziti#4156", Evidence: "commit", Open: false,
@@ -704,6 +692,60 @@ func All() []Fact {
 			Fixed:  []string{"v2.0.7", "v2.1.0-pre3"},
 			Source: "until 444999bc5 (v2.1.0-pre3), 0e788171a (v2.0.7), in " +
 				"xgress_edge/hosted.go:removeTerminatorsV2",
+		},
+		{
+			ID: "S73", In: "ziti", Issue: "ziti#4580", Evidence: "commit", Open: false,
+			Ranges: []Range{{"", "v1.6.22"}, {"v1.7.0", "v2.0.8"}, {"v2.1.0-pre1", "v2.1.0-pre2"}},
+			Fixed:  []string{"v1.6.23", "v2.0.9", "v2.1.0-pre3"},
+			Source: "until 05a6bc23b (v2.1.0-pre3), 0c39bf5fa (v2.0.9), " +
+				"af71f7a5d (v1.6.23), in " +
+				"xgress_edge/listener.go:processUpdateBind",
+		},
+		{
+			ID: "S74", In: "ziti", Issue: "ziti#4580", Evidence: "commit", Open: false,
+			Ranges: []Range{{"", "v1.6.22"}, {"v1.7.0", "v2.0.8"}, {"v2.1.0-pre1", "v2.1.0-pre2"}},
+			Fixed:  []string{"v1.6.23", "v2.0.9", "v2.1.0-pre3"},
+			Source: "until 05a6bc23b (v2.1.0-pre3), 0c39bf5fa (v2.0.9), " +
+				"af71f7a5d (v1.6.23), in xgress_edge/fabric.go:replace, " +
+				"xgress_edge/fabric.go:completeEstablish",
+		},
+		{
+			ID: "S75", In: "ziti", Issue: "ziti#4596", Evidence: "commit", Open: false,
+			Ranges: []Range{{"", "v1.6.22"}, {"v1.7.0", "v2.0.8"}, {"v2.1.0-pre1", "v2.1.0-pre2"}},
+			Fixed:  []string{"v1.6.23", "v2.0.9", "v2.1.0-pre3"},
+			Source: "until 2349cc921 (v2.1.0-pre3), 928c731ef (v2.0.9), " +
+				"77204caf3 (v1.6.23), in " +
+				"fabric.go:tunnelTerminator.updateCostAndPrecedence, " +
+				"hosted.go:HostedServiceRegistry.establishTerminator",
+		},
+		{
+			ID: "S67", In: "ziti", Issue: "none", Evidence: "commit", Open: true,
+			Ranges:     []Range{{"v2.0.7", "v2.0.9"}, {"v2.1.0-pre3", "v2.1.0-pre4"}},
+			Introduced: "2026-09-24",
+			Source: "since 444999bc5 (v2.1.0-pre3), 0e788171a (v2.0.7), in " +
+				"xgress_edge/hosted.go:removeTerminatorsV2",
+		},
+		{
+			ID: "S68", In: "ziti", Issue: "none", Evidence: "commit", Open: true,
+			Ranges:     []Range{{"v2.0.9", "v2.0.9"}, {"v2.1.0-pre3", "v2.1.0-pre4"}},
+			Introduced: "2026-10-13",
+			Source: "since 05a6bc23b (v2.1.0-pre3), 0c39bf5fa (v2.0.9), in " +
+				"create_terminator_v2.go:applyToExisting",
+		},
+		{
+			ID: "S69", In: "ziti", Issue: "none", Evidence: "commit", Open: true,
+			Ranges:     []Range{{"v2.0.9", "v2.0.9"}, {"v2.1.0-pre3", "v2.1.0-pre4"}},
+			Introduced: "2026-10-13",
+			Source: "since 05a6bc23b (v2.1.0-pre3), 0c39bf5fa (v2.0.9), in " +
+				"create_terminator_v2.go:applyToExisting",
+		},
+		{
+			ID: "S79", In: "ziti", Issue: "none", Evidence: "commit", Open: true,
+			Ranges:     []Range{{"v2.0.9", "v2.0.9"}, {"v2.1.0-pre3", "v2.1.0-pre4"}},
+			Introduced: "2026-10-13",
+			Source: "since 05a6bc23b (v2.1.0-pre3), 0c39bf5fa (v2.0.9), in " +
+				"xgress_edge/fabric.go:updateCostAndPrecedence, " +
+				"xgress_edge/hosted.go:reconcileCreate",
 		},
 		{
 			ID: "stale-yes", In: "ziti", Issue: "none", Evidence: "commit", Open: false,
@@ -1149,6 +1191,13 @@ func All() []Fact {
 				"edge/messages.go:ContentTypeConnInspectResponse",
 		},
 		{
+			ID: "forgets-updates", In: "sdk-golang", Issue: "sdk-golang#1041", Evidence: "commit", Open: false,
+			Ranges: []Range{{"", "v1.8.2"}, {"v1.9.0", "v2.0.0-pre4"}},
+			Fixed:  []string{"v1.8.3", "v2.0.0-pre5"},
+			Source: "until 94e28c6d (v2.0.0-pre5), 0b15300d (v1.8.3), in " +
+				"network/listener.go:multiListener.UpdateCostAndPrecedence",
+		},
+		{
 			ID: "misses-services", In: "ziti-tunnel", Issue: "ziti#170", Evidence: "commit", Open: false,
 			Ranges: []Range{{"", "v0.20.0"}},
 			Fixed:  []string{"v0.20.1"},
@@ -1321,8 +1370,8 @@ func All() []Fact {
 }
 
 // Releases returns OpenZiti's versions, oldest first. Each row has consecutive versions with the
-// same facts. A fact named B and a number is a bug, which All describes. The others, such as pre-vote and ziti-1.8.0,
-// name further differences in behaviour.
+// same facts. A fact named B and a number is a bug, which All describes. The others, such as pre-vote, ziti-1.8.0 and
+// S27-fixed, name further differences in behaviour.
 func Releases() []Release {
 	return []Release{
 		{First: "v0.34.0", Last: "v1.0.0", Facts: "B01 B02 B03 B04 B08 B09 B17 B19 B20 B21 B22 B23 B29 B30 B31 " +
@@ -1335,8 +1384,11 @@ func Releases() []Release {
 			"B45 B48 B50 B51 B53 ziti-1.1.0 pre-vote"},
 		{First: "v1.1.6", Last: "v1.1.7", Facts: "B02 B04 B08 B09 B17 B19 B20 B22 B23 B29 B30 B31 B41 B42 B45 " +
 			"B48 B50 B51 ziti-1.1.0 pre-vote"},
-		{First: "v1.1.8", Last: "v1.1.20", Facts: "B05 B07 B08 B09 B17 B19 B20 B22 B23 B29 B30 B31 B36 B41 B42 " +
+		{First: "v1.1.8", Last: "v1.1.17", Facts: "B05 B07 B08 B09 B17 B19 B20 B22 B23 B29 B30 B31 B36 B41 B42 " +
 			"B45 B48 B51 B57 ziti-1.1.0 ziti-1.1.8 pre-vote ha.enabled"},
+		{First: "v1.1.18", Last: "v1.1.20", Facts: "B05 B07 B08 B09 B17 B19 B20 B22 B23 B29 B30 B31 B36 B41 B42 " +
+			"B45 B48 B51 B57 ziti-1.1.0 ziti-1.1.8 pre-vote " +
+			"exponential-credit ha.enabled"},
 		{First: "v1.2.0", Last: "v1.2.0", Facts: "B05 B07 B08 B09 B17 B19 B20 B23 B29 B30 B31 B36 B41 B42 B45 " +
 			"B48 B51 B57 ziti-1.1.0 ziti-1.1.8 pre-vote ha.enabled"},
 		{First: "v1.2.1", Last: "v1.2.2", Facts: "B05 B07 B08 B09 B17 B29 B30 B31 B36 B41 B42 B45 B48 B57 " +
@@ -1364,9 +1416,10 @@ func Releases() []Release {
 		{First: "v1.6.22", Last: "v1.6.22", Facts: "B24 B28 B30 B31 B33 B34 B36 B39 B40 B42 B43 B45 B48 " +
 			"ziti-1.1.0 ziti-1.1.8 ziti-1.4.0 ziti-1.8.0 pre-vote " +
 			"raft-timeouts snapshot-every exponential-credit"},
-		{First: "v1.6.23", Last: "v1.6.23", Facts: "B24 B28 B30 B31 B33 B34 B36 B39 B40 B43 B45 B48 ziti-1.1.0 " +
+		{First: "v1.6.23", Last: "v1.6.23", Facts: "B24 B28 B30 B31 B33 B34 B36 B39 B40 B45 B48 ziti-1.1.0 " +
 			"ziti-1.1.8 ziti-1.4.0 ziti-1.8.0 pre-vote raft-timeouts " +
-			"snapshot-every exponential-credit"},
+			"snapshot-every exponential-credit S58-fixed S61-fixed " +
+			"S73-fixed S74-fixed S75-fixed"},
 		{First: "v1.7.0", Last: "v1.8.0-pre2", Facts: "B24 B27 B29 B30 B31 B33 B34 B36 B39 B40 B41 B42 B43 B45 B48 " +
 			"B49 B54 B55 B57 ziti-1.1.0 ziti-1.1.8 ziti-1.4.0 pre-vote " +
 			"raft-timeouts snapshot-every exponential-credit"},
@@ -1397,9 +1450,18 @@ func Releases() []Release {
 		{First: "v2.0.4", Last: "v2.0.4", Facts: "B28 B40 B56 ziti-1.1.0 ziti-1.1.8 ziti-1.4.0 ziti-1.8.0 " +
 			"ziti-2.1.0 pre-vote raft-timeouts snapshot-every " +
 			"exponential-credit"},
-		{First: "v2.0.5", Last: "v2.0.9", Facts: "B28 B40 ziti-1.1.0 ziti-1.1.8 ziti-1.4.0 ziti-1.8.0 " +
+		{First: "v2.0.5", Last: "v2.0.6", Facts: "B28 B40 ziti-1.1.0 ziti-1.1.8 ziti-1.4.0 ziti-1.8.0 " +
 			"ziti-2.1.0 pre-vote raft-timeouts snapshot-every " +
 			"exponential-credit"},
+		{First: "v2.0.7", Last: "v2.0.8", Facts: "B28 B40 ziti-1.1.0 ziti-1.1.8 ziti-1.4.0 ziti-1.8.0 " +
+			"ziti-2.1.0 pre-vote raft-timeouts snapshot-every " +
+			"exponential-credit S27-fixed S59-fixed S62-fixed S64-fixed " +
+			"S66-fixed"},
+		{First: "v2.0.9", Last: "v2.0.9", Facts: "B28 B40 ziti-1.1.0 ziti-1.1.8 ziti-1.4.0 ziti-1.8.0 " +
+			"ziti-2.1.0 pre-vote raft-timeouts snapshot-every " +
+			"exponential-credit S02-fixed S27-fixed S32-fixed S46-fixed " +
+			"S58-fixed S59-fixed S60-fixed S61-fixed S62-fixed S64-fixed " +
+			"S65-fixed S66-fixed S73-fixed S74-fixed S75-fixed"},
 		{First: "v2.1.0-pre1", Last: "v2.1.0-pre1", Facts: "B28 B39 B40 B41 B42 B43 B44 B45 B46 B47 B54 B55 B56 " +
 			"ziti-1.1.0 ziti-1.1.8 ziti-1.4.0 ziti-1.8.0 ziti-2.1.0 " +
 			"pre-vote raft-timeouts snapshot-every exponential-credit"},
@@ -1408,7 +1470,9 @@ func Releases() []Release {
 			"exponential-credit"},
 		{First: "v2.1.0-pre3", Last: "v2.1.0-pre4", Facts: "B28 ziti-1.1.0 ziti-1.1.8 ziti-1.4.0 ziti-1.8.0 ziti-2.1.0 " +
 			"ziti-2.1.0-pre4 pre-vote raft-timeouts snapshot-every " +
-			"exponential-credit"},
+			"exponential-credit S02-fixed S27-fixed S32-fixed S46-fixed " +
+			"S58-fixed S59-fixed S60-fixed S61-fixed S62-fixed S63-fixed " +
+			"S64-fixed S65-fixed S66-fixed S73-fixed S74-fixed S75-fixed"},
 	}
 }
 
@@ -1848,7 +1912,7 @@ func Read(program string) Reading {
 		}
 	case "sdk-golang":
 		return Reading{
-			Newest: "v2.0.0-pre7", Stable: "v1.9.1", Day: "21 December 2026",
+			Newest: "v2.0.0-pre7", Stable: "v1.8.5", Day: "21 December 2026",
 			Lines: "v1.8 v1.9 v2.0", Oldest: "v0.22.25",
 		}
 	case "zrok":

@@ -150,9 +150,8 @@ func parseAlgorithmOrVersion(name string, set []string, notes io.Writer) (model.
 // describeVersion returns what a user has to know about the simulation of a version, or "". Which release and which
 // settings stand for a released version is left to gyre list versions.
 func describeVersion(version string, set []string) string {
-	_, isUnread := facts.UnreadAt(version)
 	_, known := facts.Known("ziti", version)
-	if isUnread || known != facts.Released || facts.Older(version, facts.Releases()[0].First) {
+	if known != facts.Released || facts.Older(version, facts.Releases()[0].First) {
 		_, note, _ := model.ForVersion(version, slices.Concat(set, model.SettingsOf(version))...)
 		return note
 	}

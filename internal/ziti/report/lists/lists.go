@@ -143,11 +143,6 @@ func listVersions() []Item {
 		items = append(items, Item{Name: name, Form: v.Algorithm().Name, Text: v.Differences(v.Set),
 			versions: facts.Range{First: v.First, Last: v.Last}})
 	}
-	for _, u := range facts.UnreadVersions() {
-		a, _, _ := model.ForVersion(u.Version)
-		items = append(items, Item{Name: u.Version, Form: a.Name, versions: facts.Range{First: u.Version, Last: u.Version},
-			Text: "its sources could not be read, so a run that passes has no verdict; " + u.Note})
-	}
 	return items
 }
 

@@ -118,8 +118,8 @@ func UnknownVersions(p *plan.Plan, tested string) []Doubt {
 			list = append(list, Doubt{RunAs: "in the model of " + oldest, Why: version + " is older, and hosts in another way"})
 			continue
 		}
-		if unread, ok := facts.UnreadAt(version); ok {
-			list = append(list, unreadDoubt(version, unread))
+		if why := whyTooNewForRevision(p, version); why != "" {
+			list = append(list, Doubt{RunAs: "as OpenZiti " + facts.InRevision6(version), Why: why})
 			continue
 		}
 		add("ziti", "OpenZiti", version, version)
@@ -144,13 +144,19 @@ func prereleaseHint(version, tested string) string {
 	return ""
 }
 
-// unreadDoubt returns the doubt about a version that is known only from pull requests, or follows one that is.
-func unreadDoubt(version string, unread facts.Unread) Doubt {
-	nearest, _ := facts.Known("ziti", version)
-	d := Doubt{RunAs: "as OpenZiti " + nearest + " with later fixes",
-		Why: fmt.Sprintf("%s is newer than what Gyre knows, of %s", version, facts.Read("ziti").Day)}
-	if version == unread.Version {
-		d.Why = fmt.Sprintf("the sources of %s (%s) could not be read, and %s", version, unread.Changelog, unread.Note)
+// whyTooNewForRevision says that the scenario names a revision of the model which runs a released version without its
+// latest fixes. It returns "" if that is not so.
+func whyTooNewForRevision(p *plan.Plan, version string) string {
+	if _, status := facts.Known("ziti", version); status != facts.Released || !p.IsUpToRevision6() {
+		return ""
 	}
-	return d
+	fixesOf := func(version string) string {
+		a, _, _ := model.ForVersion(version)
+		return fmt.Sprint(a.Name, a.Fixes(), model.LackingBugs(version))
+	}
+	if fixesOf(version) == fixesOf(facts.InRevision6(version)) {
+		return ""
+	}
+	return fmt.Sprintf("revision %d of the model lacks the latest fixes of %s (in a scenario, remove the line \"model %[1]d\")",
+		p.Revision, version)
 }

@@ -119,16 +119,3 @@ func TestBugThatOnlyANewerModelHasIsADoubt(t *testing.T) {
 		}
 	}
 }
-
-func TestUnreadVersionsAreNeverKnown(t *testing.T) {
-	p := plantest.Builtin(t, "no-goodbye") // It fails with B45.
-	for _, u := range facts.UnreadVersions() {
-		if _, status := facts.Known("ziti", u.Version); status != facts.Newer {
-			t.Fatalf("%s has been read: remove it from UnreadVersions", u.Version)
-		}
-		doubts := About(runAs(t, p, u.Version))
-		if len(doubts) == 0 || !strings.Contains(doubts[0].Why, u.Changelog+") could not be read") {
-			t.Errorf("%s has the doubts %v", u.Version, doubts)
-		}
-	}
-}

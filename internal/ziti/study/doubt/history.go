@@ -153,13 +153,16 @@ func versionOrSource(version string, r model.Release) string {
 
 // SourceOf returns the version from whose sources a release of the model was written. Gyre's own algorithms have none.
 func SourceOf(r model.Release) string {
-	newest := facts.Read("ziti").Newest
-	if r.HasFixSwitches() {
-		return newest
+	if r.HasFixSwitches() { // It is the model of the last version that it stands for.
+		for _, v := range slices.Backward(model.AllVersions()) {
+			if v.Release == r {
+				return v.Last
+			}
+		}
 	}
 	return map[model.Release]string{
 		model.Ziti100: "v1.0.0", model.Ziti110: "v1.1.0", model.Ziti118: "v1.1.8", model.Ziti140Pre: "v1.4.0",
-		model.Ziti140: "v1.4.0", model.Ziti180: "v1.8.0-pre3", model.ZitiNext: newest,
+		model.Ziti140: "v1.4.0", model.Ziti180: "v1.8.0-pre3", model.ZitiNext: "v2.1.0-pre2",
 	}[r]
 }
 

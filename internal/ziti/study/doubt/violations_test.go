@@ -7,6 +7,8 @@ import (
 	"gyre/checker/verdict"
 	"gyre/internal/testkit/longtest"
 	"gyre/internal/ziti/testkit/plantest"
+	"gyre/internal/zitibase/facts"
+	"gyre/model"
 	"gyre/scenarios"
 	"gyre/scenarios/play"
 	"gyre/sim"
@@ -98,6 +100,43 @@ func TestPassThatDependsOnAGapOfAClientIsNotKnown(t *testing.T) {
 		doubts := About(runAs(t, p, "1.6.9"))
 		if (want == "") != (doubts == nil) || doubts != nil && !strings.Contains(doubts[0].Why, want) {
 			t.Errorf("the doubts are %v, want %q, for %s", doubts, want, lines)
+		}
+	}
+}
+
+func TestOldRevisionProvesNothingAboutLaterFixes(t *testing.T) {
+	for _, c := range []struct {
+		revision int
+		version  string
+		want     bool
+	}{
+		{6, "2.0.9", true}, {6, "2.0.5", true}, {5, "1.6.22", true}, {6, "2.1.0-pre3", true},
+		{6, "2.0.4", false}, {6, "1.6.21", false}, {6, "2.1.0-pre2", false}, {7, "2.0.9", false}, {0, "2.0.9", false},
+	} {
+		p := plantest.Parse(t, "cluster controllers=3 routers=1\nservice web on rtr1\nsettle 1m")
+		p.Revision = c.revision
+		if doubts := UnknownVersions(p, c.version); (doubts != nil) != c.want {
+			t.Errorf("%s in revision %d has the doubts %v", c.version, c.revision, doubts)
+		}
+	}
+
+	// This scenario shows B57, which 1.6.22 has fixed.
+	p := plantest.Builtin(t, "restart-behind")
+	p.Revision = 6
+	for version, want := range map[string]bool{"1.6.21": false, "1.6.22": true} {
+		o := runAs(t, p, version)
+		if doubts := About(o); !Violates(o, nil) || Excuses(o, doubts) != want {
+			t.Errorf("%s violates %v, with the doubts %v", version, o.Violated(), doubts)
+		}
+	}
+}
+
+func TestReleaseHasTheFaultsOfTheVersionThatItModels(t *testing.T) {
+	for release, want := range map[model.Release]string{
+		model.Ziti210: "v2.1.0-pre2", model.Newest().Release: facts.Read("ziti").Newest, model.Reference: "",
+	} {
+		if got := SourceOf(release); got != want {
+			t.Errorf("release %d was written from %q, want %q", release, got, want)
 		}
 	}
 }

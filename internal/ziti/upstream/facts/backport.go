@@ -7,77 +7,110 @@ import (
 	"strings"
 )
 
-// issueSuffix matches the parts of a commit subject that differ in a backport: the issue it closes, its pull
-// request, and the word backport.
-var issueSuffix = regexp.MustCompile(`(?i)[.,]?\s*((fix(es)?|for)\s+\S*#\d+|\(#\d+\)|\[?backport\S*)`)
+// A commit is taken for a backport of another if they have a third of the smaller one's changed lines in common, in the
+// files of a row. Titles do not count: a backport may have another title, or the same title and less content.
+const (
+	sharedPart     = 3
+	sharedLinesMin = 3 // or all, if the original has fewer
+)
 
-// normalizeSubject strips issueSuffix from a commit subject, so that a backport and its original compare equal.
-func normalizeSubject(subject string) string {
-	return strings.TrimSpace(issueSuffix.ReplaceAllString(subject, ""))
+// findBackports notes the candidates that repeat the change of one of the originals. column is where facts.table has to
+// list them.
+func (s *rowSearch) findBackports(originals []string, column string) error {
+	if len(originals) == 0 {
+		return nil
+	}
+	list, err := s.candidates(originals)
+	if err != nil {
+		return err
+	}
+	for _, c := range list {
+		original, err := s.originalOf(c.hash, originals)
+		if err != nil {
+			return err
+		}
+		if original == "" {
+			continue
+		}
+		missing, err := s.missingFrom(c.hash, original)
+		if err != nil {
+			return err
+		}
+		what := fmt.Sprintf("is a backport of %s: add it to the column %q", original, column)
+		if missing != nil {
+			what = fmt.Sprintf("has only a part of %s: it lacks %s. Read it, and add it to the column %q or to a line \"not\"",
+				original, strings.Join(missing, ", and "), column)
+		}
+		if err := s.note(c, what); err != nil {
+			return err
+		}
+	}
+	return nil
 }
 
-// genericSubjectMax is the length up to which a commit subject is too generic to identify a backport.
-const genericSubjectMax = 20
+// originalOf returns the one of the originals that has most in common with a commit, or "" if none has enough.
+func (s *rowSearch) originalOf(commit string, originals []string) (best string, err error) {
+	lines, err := s.changeOfFiles(commit)
+	if err != nil {
+		return "", err
+	}
+	most := 0
+	for _, original := range originals {
+		theirs, err := s.changeOfFiles(original)
+		if err != nil {
+			return "", err
+		}
+		shared := len(theirs) - len(subtract(theirs, lines))
+		isAlike := shared*sharedPart >= min(len(lines), len(theirs)) && shared >= min(sharedLinesMin, len(theirs))
+		if isAlike && shared > most {
+			best, most = original, shared
+		}
+	}
+	return best, nil
+}
 
-// findBackports looks for backports that facts.table is missing. Each row of that table describes a bug, with the
-// commits that fix it and the functions concerned. A backport is a released commit that has the same subject as a
-// listed fix and changes one of these functions. findBackports returns a note about each for the maintainer.
-func (c Clone) findBackports(rows []Row, r *Repository) (notes []string, err error) {
-	out, err := c.git("log", "--tags", "--no-merges", "--format=%h %s")
+// commonplace matches the lines that say nothing of a change: comments, imports, lines without a word, and the usual
+// handling of errors.
+var commonplace = regexp.MustCompile(`^(//.*|(\w+ )?"[^"]*"|\W*|\} else \{|if err != nil \{|return( nil| err|,)*)$`)
+
+// changeOfFiles returns the lines that a commit adds to the row's files or removes from them, each after + or -, and
+// without the commonplace ones.
+func (s *rowSearch) changeOfFiles(commit string) (lines []string, err error) {
+	args := []string{"diff", "--no-color", "--no-ext-diff", "--unified=0", "--ignore-all-space", commit + "^", commit}
+	out, err := s.git(append(args, s.paths()...)...)
 	if err != nil {
 		return nil, err
 	}
-	commitsBySubject := map[string][]string{}
+	inHunk := false // The header of a file has lines that begin with + and -, too.
 	for line := range strings.Lines(out) {
-		commit, subject, _ := strings.Cut(strings.TrimSpace(line), " ")
-		if normalized := normalizeSubject(subject); len(normalized) > genericSubjectMax { // a short one says too little
-			commitsBySubject[normalized] = append(commitsBySubject[normalized], commit)
+		inHunk = strings.HasPrefix(line, "@@") || inHunk && !strings.HasPrefix(line, "diff ")
+		text := strings.Join(strings.Fields(line[1:]), " ")
+		if inHunk && (line[0] == '+' || line[0] == '-') && !commonplace.MatchString(text) {
+			lines = append(lines, line[:1]+text)
 		}
 	}
-
-	for i := range rows {
-		row := &rows[i]
-		if repositoryOf(row.In) != c.Name {
-			continue
-		}
-		for _, fix := range row.Fixed {
-			subject, err := c.git("log", "-1", "--format=%s", fix)
-			if err != nil {
-				return nil, err
-			}
-			found, err := c.backportNotes(r, row, fix, commitsBySubject[normalizeSubject(subject)])
-			if err != nil {
-				return nil, err
-			}
-			notes = append(notes, found...)
-		}
-	}
-	return notes, nil
+	return lines, nil
 }
 
-// backportNotes returns a note about each of the candidates, commits with the same subject as fix, that row does not
-// list although it is released and changes one of the row's functions.
-func (c Clone) backportNotes(r *Repository, row *Row, fix string, candidates []string) (notes []string, err error) {
-	for _, commit := range candidates {
-		// Either hash may be abbreviated.
-		isSameCommit := func(listed string) bool {
-			return strings.HasPrefix(commit, listed) || strings.HasPrefix(listed, commit)
-		}
-		if slices.ContainsFunc(row.Fixed, isSameCommit) {
-			continue
-		}
-		containing, err := c.tagsContaining(r, commit)
-		if err != nil {
-			return nil, err
-		}
-		related, err := c.changesAny(commit, row.Code)
-		if err != nil {
-			return nil, err
-		}
-		if released := slices.Contains(containing, true); related && released {
-			notes = append(notes, fmt.Sprintf("%s: %s (%s) may be a backport of %s: add it to facts.table", row.ID, commit,
-				firstTag(r, containing), fix))
+// missingFrom describes, for each of the row's functions, what a backport lacks of the original's change.
+func (s *rowSearch) missingFrom(backport, original string) (missing []string, err error) {
+	wanted, err := s.changeOfFunctions(original)
+	if err != nil {
+		return nil, err
+	}
+	have, err := s.changeOfFunctions(backport)
+	if err != nil {
+		return nil, err
+	}
+	for _, place := range s.row.Code {
+		lines := slices.DeleteFunc(wanted[place], func(line string) bool { return strings.Trim(line, "+-{}() ") == "" })
+		switch lacking := len(subtract(lines, have[place])); {
+		case lacking == 0:
+		case lacking == len(lines):
+			missing = append(missing, "the change of "+place)
+		default:
+			missing = append(missing, fmt.Sprintf("%d of the %d changed lines of %s", lacking, len(lines), place))
 		}
 	}
-	return notes, nil
+	return missing, nil
 }

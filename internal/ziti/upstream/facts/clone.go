@@ -11,6 +11,8 @@ import (
 	"strings"
 	"time"
 
+	"golang.org/x/mod/modfile"
+
 	"gyre/internal/cli"
 	"gyre/internal/zitibase/facts"
 )
@@ -65,6 +67,9 @@ func (c Clone) Read(commits []string) (*Repository, error) {
 	if r.Lines, err = r.activeLines(tagDates); err != nil {
 		return nil, err
 	}
+	if r.Retracted, err = c.retracted(r); err != nil {
+		return nil, err
+	}
 
 	for _, commit := range commits {
 		if r.Commits[commit], err = c.tagsContaining(r, commit); err != nil {
@@ -78,6 +83,29 @@ func (c Clone) Read(commits []string) (*Repository, error) {
 		r.Days[commit] = strings.TrimSpace(authorDate)
 	}
 	return r, nil
+}
+
+// retracted returns the tags that are retracted in the go.mod of the highest stable version, where the go command looks.
+func (c Clone) retracted(r *Repository) (tags []string, err error) {
+	highest := r.newestVersions().Stable
+	if highest == "" {
+		return nil, nil
+	}
+	texts, err := c.fileAtTags([]string{highest}, "go.mod")
+	if err != nil {
+		return nil, err
+	}
+	file, err := modfile.ParseLax(c.Name+"@"+highest+"/go.mod", []byte(texts[0]), nil)
+	if err != nil {
+		return nil, err
+	}
+	for _, tag := range r.Tags {
+		covers := func(x *modfile.Retract) bool { return !facts.Older(tag, x.Low) && !facts.Older(x.High, tag) }
+		if slices.ContainsFunc(file.Retract, covers) {
+			tags = append(tags, tag)
+		}
+	}
+	return tags, nil
 }
 
 // activeLines returns the release lines, such as v1.6, that had a release in the six months before the repository

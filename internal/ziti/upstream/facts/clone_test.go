@@ -42,3 +42,19 @@ func TestCommitsOfEdgeAreLookedUpInZitiToo(t *testing.T) {
 		}
 	}
 }
+
+func TestRetractedVersionIsNotTheStableOne(t *testing.T) {
+	c, _ := makeClone(t, "sdk-golang", []testCommit{
+		{0, "2026-01-01", "Begin", "v1.8.0", "go.mod", "module sdk\n"},
+		{1, "2026-01-02", "By mistake", "v1.9.0", "", ""},
+		{2, "2026-01-03", "Retract", "v1.9.1", "go.mod", "module sdk\nretract [v1.9.0, v1.9.1]\n"},
+		{1, "2026-01-04", "Go on", "v1.8.1 v2.0.0-pre1", "", ""},
+	})
+	r, err := c.Read(nil)
+	if err != nil {
+		t.Fatal(err)
+	}
+	if got := r.newestVersions(); got.Stable != "v1.8.1" || got.Newest != "v2.0.0-pre1" {
+		t.Errorf("got %+v, with %q retracted", got, r.Retracted)
+	}
+}

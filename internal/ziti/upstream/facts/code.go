@@ -83,31 +83,52 @@ func (c Clone) findCode(rows []Row, newestTag string) (map[string][]string, erro
 // changes reports whether a commit adds, removes or edits a function, compared with its first parent. place has the
 // form FILE:FUNCTION, where FILE is the end of a path.
 func (c Clone) changes(commit, place string) (bool, error) {
+	lines, err := c.changedLines(commit, place)
+	return lines != nil, err
+}
+
+// changedLines returns the lines that a commit adds to a function or removes from it, each after + or -. The result is
+// nil unless the commit changes the function, and empty if it only moves lines within it.
+func (c Clone) changedLines(commit, place string) (changed []string, err error) {
 	suffix, name, _ := strings.Cut(place, ":")
 	files, err := c.git("diff", "--name-only", "--no-renames", commit+"^", commit)
 	if err != nil {
-		return false, err
+		return nil, err
 	}
 	for _, file := range filesEndingIn(files, suffix) {
 		sources, err := c.fileAtTags([]string{commit + "^", commit}, file)
 		if err != nil {
-			return false, err
+			return nil, err
 		}
-		if declaration(sources[0], name) != declaration(sources[1], name) {
-			return true, nil
+		if declaration(sources[0], name) == declaration(sources[1], name) {
+			continue
+		}
+		before, after := declarationLines(sources[0], name), declarationLines(sources[1], name)
+		if changed == nil {
+			changed = []string{}
+		}
+		for _, line := range subtract(before, after) {
+			changed = append(changed, "-"+line)
+		}
+		for _, line := range subtract(after, before) {
+			changed = append(changed, "+"+line)
 		}
 	}
-	return false, nil
+	return changed, nil
 }
 
-// changesAny reports whether a commit changes one of the functions at places.
-func (c Clone) changesAny(commit string, places []string) (bool, error) {
-	for _, place := range places {
-		if changed, err := c.changes(commit, place); changed || err != nil {
-			return changed, err
+// subtract returns the difference of two multisets.
+func subtract(from, other []string) (rest []string) {
+	counts := map[string]int{}
+	for _, line := range other {
+		counts[line]++
+	}
+	for _, line := range from {
+		if counts[line]--; counts[line] < 0 {
+			rest = append(rest, line)
 		}
 	}
-	return false, nil
+	return rest
 }
 
 // declares reports whether the source code at a tag has a function. place has the form FILE:FUNCTION, where FILE is the
@@ -138,10 +159,15 @@ func filesEndingIn(paths, suffix string) []string {
 
 // declaration returns the text of all functions with a name in a file of Go, C or Kotlin, or the line that defines a
 // constant or requires a module of that name. Comment lines and white space are left out, so that changes of them do
-// not count. It relies on the usual layout: a function ends with a brace that is indented like its first line.
+// not count.
 func declaration(source, name string) string {
+	return strings.Join(declarationLines(source, name), " ")
+}
+
+// declarationLines returns the lines of a declaration, with one blank between their words. It relies on the usual
+// layout: a function ends with a brace that is indented like its first line.
+func declarationLines(source, name string) (lines []string) {
 	startsFunction := functionHeader(name)
-	var words []string
 	inFunction, closingBrace := false, ""
 	for line := range strings.Lines(source) {
 		line = strings.TrimRight(line, " \t\r\n")
@@ -153,17 +179,17 @@ func declaration(source, name string) string {
 		definesName := len(fields) >= 2 && fields[0] == name // as a constant, or as a required module
 		switch {
 		case inFunction:
-			words = append(words, fields...)
+			lines = append(lines, strings.Join(fields, " "))
 			inFunction = !strings.HasPrefix(line, closingBrace)
 		case strings.Contains(text, "(") && startsFunction.MatchString(line):
-			words = append(words, fields...)
+			lines = append(lines, strings.Join(fields, " "))
 			indent, isOneLiner := strings.TrimSuffix(line, text), strings.HasSuffix(text, "}")
 			inFunction, closingBrace = !isOneLiner, indent+"}"
 		case definesName:
-			words = append(words, fields...)
+			lines = append(lines, strings.Join(fields, " "))
 		}
 	}
-	return strings.Join(words, " ")
+	return lines
 }
 
 // functionHeader returns a pattern for the first line of a function with a name, which may be TYPE.METHOD.

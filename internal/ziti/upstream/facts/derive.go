@@ -66,7 +66,7 @@ func deriveFrom(rows []Row, up *Upstream) (*Derived, error) {
 		return nil, err
 	}
 	derived.Facts = append(derived.Facts, d.nameFacts(names, oldest)...)
-	derived.Releases = d.releases(oldest)
+	derived.Releases = d.releases(oldest, bugFacts)
 
 	// Record each program's versions, and how recent they are.
 	for _, program := range programs {
@@ -103,11 +103,12 @@ func (d *deriver) bugFacts() ([]facts.Fact, error) {
 	return list, errors.Join(mismatches...)
 }
 
-// newestVersions says how recent the repository was when it was read: its newest tag, and its newest stable one.
+// newestVersions says how recent the repository was when it was read: its newest tag, and its newest stable one that
+// is not retracted.
 func (r *Repository) newestVersions() facts.Reading {
 	reading := facts.Reading{Newest: r.Tags[len(r.Tags)-1], Day: day(r.Day), Lines: strings.Join(r.Lines, " ")}
 	for _, tag := range r.Tags {
-		if isPreRelease := strings.Contains(tag, "-"); !isPreRelease {
+		if isPreRelease := strings.Contains(tag, "-"); !isPreRelease && !slices.Contains(r.Retracted, tag) {
 			reading.Stable = tag
 		}
 	}
@@ -181,9 +182,7 @@ func (d *deriver) repository(r *Row) *Repository {
 }
 
 // affectedVersions returns the versions that have the bug that a row of facts.table describes, and those that contain a
-// fix for it. Each result has one bool per release tag. A version is affected if it contains a commit that introduced
-// the bug and none that fixed it. If the bug was there from the start (r.Always), the introducing commits are
-// regressions and override the fixes.
+// fix for it. Each result has one bool per release tag.
 func (d *deriver) affectedVersions(r *Row) (affected, fixed Tags, err error) {
 	repository := d.repository(r)
 	if repository == nil {
@@ -213,11 +212,7 @@ func (d *deriver) affectedVersions(r *Row) (affected, fixed Tags, err error) {
 		return nil, nil, err
 	}
 	for i := range affected {
-		if r.Always {
-			affected[i] = !fixed[i] || introduced[i] // not fixed yet, or broken again
-		} else {
-			affected[i] = introduced[i] && !fixed[i]
-		}
+		affected[i] = r.affects(introduced[i], fixed[i])
 	}
 	return affected, fixed, nil
 }
@@ -330,9 +325,12 @@ func (d *deriver) describeSource(r *Row) (string, error) {
 // bug matches what the versions of OpenZiti in the model are told apart by.
 var bug = regexp.MustCompile(`^B\d\d$`)
 
+// documentedBug matches the bugs whose fixes are switches of the model.
+var documentedBug = regexp.MustCompile(`^S\d\d$`)
+
 // releases returns the versions of OpenZiti that the model covers, from oldest on, merging consecutive versions with
-// the same set of bugs into one range.
-func (d *deriver) releases(oldest string) []facts.Release {
+// the same bugs and the same fixes of documented bugs into one range.
+func (d *deriver) releases(oldest string, all []facts.Fact) []facts.Release {
 	repository := d.up.Repositories["ziti"]
 	if repository == nil {
 		return nil
@@ -340,6 +338,11 @@ func (d *deriver) releases(oldest string) []facts.Release {
 	bugsByTag := d.modelledBugsByTag(repository)
 	var list []facts.Release
 	for i, tag := range repository.Tags {
+		for _, f := range all {
+			if f.In == "ziti" && documentedBug.MatchString(f.ID) && f.HasFix(tag) {
+				bugsByTag[i] = append(bugsByTag[i], f.ID+"-fixed")
+			}
+		}
 		ids := strings.Join(bugsByTag[i], " ")
 		sameAsPrevious := len(list) > 0 && list[len(list)-1].Facts == ids
 		switch {

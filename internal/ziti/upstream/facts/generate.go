@@ -18,8 +18,8 @@ const (
 // one bug or other trait, such as a command or a setting, with the versions that have it and the evidence for that.
 `
 	releasesDoc = `// Releases returns OpenZiti's versions, oldest first. Each row has consecutive versions with the
-// same facts. A fact named B and a number is a bug, which All describes. The others, such as pre-vote and ziti-1.8.0,
-// name further differences in behaviour.
+// same facts. A fact named B and a number is a bug, which All describes. The others, such as pre-vote, ziti-1.8.0 and
+// S27-fixed, name further differences in behaviour.
 `
 	readDoc = `// Read says how up to date this package's tables are for a program. They were generated from a clone of the
 // program's repository, and the result describes that clone: its newest version, its newest stable one, the Day of its

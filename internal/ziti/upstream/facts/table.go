@@ -9,6 +9,7 @@ package facts
 
 import (
 	_ "embed"
+	"errors"
 	"fmt"
 	"slices"
 	"strings"
@@ -26,9 +27,10 @@ type Row struct {
 	Partly            []Part
 	Code              []string // where the behaviour is, each as FILE:FUNCTION
 	Evidence, Notes   string
-	Before            string // why the code before the commits that introduced it does not have it
-	Always            bool   // the first version that was read has it
-	Unknown           bool   // nobody has looked which commits introduced or fixed it
+	Dismissed         []string // commits that look like its fix or like its cause, and are not
+	Before            string   // why the code before the commits that introduced it does not have it
+	Always            bool     // the first version that was read has it
+	Unknown           bool     // nobody has looked which commits introduced or fixed it
 }
 
 // Part is a commit that fixed a part of a bug.
@@ -41,7 +43,7 @@ var evidence = []string{"commit", "text", "said", "model", "reported"}
 func Rows() ([]Row, error) { return parseRows(factsTable) }
 
 // parseRows parses facts.table, which describes one bug per line. It rejects duplicate ids and invalid rows. A line of
-// two columns gives Row.Before for the rows above that it names.
+// two columns gives Row.Before for the rows above that it names, and a line that begins with "not" gives Row.Dismissed.
 func parseRows(text string) ([]Row, error) {
 	var rows []Row
 	seen := map[string]bool{}
@@ -51,6 +53,12 @@ func parseRows(text string) ([]Row, error) {
 		lineNumber++
 		line = strings.TrimSpace(line)
 		if line == "" || line[0] == '#' || isLimit(line) {
+			continue
+		}
+		if strings.HasPrefix(line, "not |") {
+			if err := setDismissed(rows, line); err != nil {
+				return nil, atLine(err)
+			}
 			continue
 		}
 		if ids, before, _ := strings.Cut(line, " | "); strings.Count(line, "|") == 1 {
@@ -83,6 +91,22 @@ func setBefore(rows []Row, ids []string, before string) error {
 			return fmt.Errorf("no row above says which commit introduced %s", id)
 		}
 		rows[i].Before = before
+	}
+	return nil
+}
+
+// setDismissed reads a line of the form "not | IDS | COMMITS | why" into the rows that it names.
+func setDismissed(rows []Row, line string) error {
+	cells := strings.Split(line, "|")
+	if len(cells) != 4 || slices.ContainsFunc(cells, func(cell string) bool { return len(words(cell)) == 0 }) {
+		return errors.New("write not | IDS | COMMITS | why")
+	}
+	for _, id := range words(cells[1]) {
+		i := slices.IndexFunc(rows, func(r Row) bool { return r.ID == id })
+		if i < 0 {
+			return fmt.Errorf("no row above is called %s", id)
+		}
+		rows[i].Dismissed = append(rows[i].Dismissed, words(cells[2])...)
 	}
 	return nil
 }
@@ -136,6 +160,15 @@ func (r *Row) validate() error {
 // words returns the words of a cell, without the marks for "none" and "not known".
 func words(cell string) []string {
 	return strings.Fields(strings.Trim(cell, "-?"))
+}
+
+// affects reports whether a version has the bug, given whether it contains a commit that introduced it and one that
+// fixed it. If the bug was there from the start, the introducing commits are regressions and override the fixes.
+func (r *Row) affects(isIntroduced, isFixed bool) bool {
+	if r.Always {
+		return !isFixed || isIntroduced
+	}
+	return isIntroduced && !isFixed
 }
 
 // Commits returns the commits of the row.

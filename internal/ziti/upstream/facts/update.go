@@ -5,6 +5,7 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
+	"maps"
 	"os"
 	"path/filepath"
 	"slices"
@@ -16,7 +17,7 @@ import (
 // Update rereads the given git clones of OpenZiti's repositories, to learn which versions have which bugs. It rewrites
 // upstream.table, the generated Go file Table, and the version statements in the documentation. Repositories without a
 // clone keep their data. It must run in the root of the tree. The notes list what a maintainer should review, such as
-// backports that facts.table lacks.
+// fixes and backports that facts.table lacks.
 func Update(clones []Clone) (notes []string, err error) {
 	rows, err := Rows()
 	if err != nil {
@@ -35,6 +36,7 @@ func Update(clones []Clone) (notes []string, err error) {
 		up = &Upstream{Repositories: map[string]*Repository{}}
 	}
 
+	readBefore := maps.Clone(up.Repositories)
 	for _, c := range clones {
 		if err := up.rereadClone(c, rows, names); err != nil {
 			return nil, err
@@ -47,7 +49,7 @@ func Update(clones []Clone) (notes []string, err error) {
 		return nil, err
 	}
 	for _, c := range clones {
-		found, err := c.findBackports(rows, up.Repositories[c.Name])
+		found, err := c.findUnlisted(rows, up.Repositories[c.Name], readBefore[c.Name])
 		if err != nil {
 			return nil, err
 		}

@@ -117,7 +117,7 @@ func TestUpdateDerivesTablesAndPagesFromClones(t *testing.T) {
 		{0, "2024-01-01", "Begin", "v0.33.0", "", ""},
 		{1, "2024-02-01", "Pin", "v0.34.0 nightly", "go.mod", pins("v0.1.0", " v0.20.0")},
 		{2, "2025-01-01", "Break terminators", "v1.9.0", "go.mod", pins("v0.2.0", " v0.20.1-0.20220822121212-abc")},
-		{3, "2025-07-10", "[backport] " + fix + " (#12)", "v1.9.1", "", ""},
+		{3, "2025-07-10", "[backport] " + fix + " (#10)", "v1.9.1", "", ""},
 		{3, "2025-07-10", fix + " for ziti#11", "test-build", "", ""},
 		{3, "2025-03-01", "Fix it for programs", "v1.10.0-pre1", "cmd.go", "add(list)\n"},
 		{6, "2025-07-09", fix + ". Fixes #10", "v1.10.0", "go.mod", pins("v0.2.0", "/v2 v2.0.0")},
@@ -231,8 +231,10 @@ func TestUpstreamTableSurvivesParsingAndFormatting(t *testing.T) {
 func TestMalformedTablesAreRejectedWithTheirLine(t *testing.T) {
 	const row, head = "a | ziti | none | - | - | - | a.go:f | commit |\n", "read ziti 2025-01-01\ntags ziti v1.0.0 v1.1.0\n"
 	for text, want := range map[string]string{
-		row + row:                "line 2: there is another a",
-		row + "a | it was right": "line 2: no row above says which commit introduced a",
+		row + row:                  "line 2: there is another a",
+		row + "not | a | abc":      "line 2: write not | IDS | COMMITS | why",
+		row + "not | b | abc | no": "line 2: no row above is called b",
+		row + "a | it was right":   "line 2: no row above says which commit introduced a",
 		"a | what | none | - | - | - | a.go:f | commit |":   `line 1: unknown program "what"`,
 		"a | ziti | none | - | - | - | a.go:f | rumour |":   `line 1: "rumour" is no evidence`,
 		"a | ziti | none | - | - | abc | a.go:f | commit |": `line 1: "abc" is not WHERE=COMMIT`,

@@ -28,6 +28,9 @@ type Repository struct {
 	Commits map[string]Tags
 	Names   map[string]Tags // commands, settings and messages
 
+	// Retracted has the versions that their module has withdrawn, and that the go command therefore does not choose.
+	Retracted []string
+
 	// Days has the date of each commit, as in 2026-08-22.
 	Days map[string]string
 
@@ -100,6 +103,8 @@ func (r *Repository) parseLine(kind string, args []string) error {
 		r.Tags = append(r.Tags, args...)
 	case "lines": // the maintained release lines, such as v1.6
 		r.Lines = args
+	case "retracted": // TAG...
+		r.Retracted = args
 	case "days": // COMMIT=DATE...
 		for _, pair := range args {
 			commit, day, _ := strings.Cut(pair, "=")
@@ -186,6 +191,9 @@ func (r *Repository) writeHistory(b *strings.Builder, name string) {
 		fmt.Fprintf(b, "tags %s %s\n", name, strings.Join(tags, " "))
 	}
 	fmt.Fprintf(b, "lines %s %s\n", name, strings.Join(r.Lines, " "))
+	if r.Retracted != nil {
+		fmt.Fprintf(b, "retracted %s %s\n", name, strings.Join(r.Retracted, " "))
+	}
 	for commits := range slices.Chunk(slices.Sorted(maps.Keys(r.Days)), commitsPerLine) {
 		b.WriteString("days " + name)
 		for _, commit := range commits {
