@@ -69,7 +69,7 @@ func TestForVersion(t *testing.T) {
 		},
 		{
 			"1.6.99", "ziti-1.8.0", "v1.6.99 is newer than what Gyre knows, of 21 December 2026. It is run as v1.6.23: " +
-				"ziti-1.8.0 (without B41,B49,S58,S61)",
+				"ziti-1.8.0 (without B41,B49,S58,S61,S73,S74,S75)",
 		},
 		{"1.6.4", "ziti-1.4.0", "v1.6.4 is in no release. It is run as v1.6.3: ziti-1.4.0 (with --set " +
 			"snapshot-every=500)"},
@@ -119,9 +119,11 @@ func TestWhichVersionHasWhichFix(t *testing.T) {
 		"B57":                 "bbff b fffffff ffff",
 		"S59":                 "---- - -bbbfff -bff",
 		"S27 S62 S64 S66":     "bbbb b bbbbfff bbff",
-		"S58 S61":             "bbbf b bbbbbbf bbff",
+		"S58 S61 S73 S74 S75": "bbbf b bbbbbbf bbff",
 		"no-controllers":      "bbbf b bbbbbbf bbff",
 		"S02 S32 S46 S60 S65": "bbbb b bbbbbbf bbff",
+		"S67":                 "---- - ----bbb --bb",
+		"S68 S69 S79":         "---- - ------b --bb",
 		"S63":                 "bbbb b bbbbbbb bbff",
 	} {
 		for id := range strings.FieldsSeq(ids) {
