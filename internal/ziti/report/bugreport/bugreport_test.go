@@ -117,7 +117,7 @@ func fixedBugs() (text string) {
 		}
 	}
 	for _, versions := range slices.Sorted(maps.Keys(names)) {
-		text += "- In " + versions + ": " + strings.Join(names[versions], ", ") + ".\n"
+		text += "- In `" + versions + "`: " + strings.Join(names[versions], ", ") + ".\n"
 	}
 	return text
 }
