@@ -32,7 +32,7 @@ type Adviser struct {
 
 	results    map[setupKey]map[sim.Seed]result
 	doubts     map[doubtKey]string
-	openBugs   map[string][]string       // by property
+	openBugs   map[string][]string       // by release and property
 	lengthened map[*plan.Plan]*plan.Plan // see untilVerdict
 	spent      uint64                    // events of the trials
 }

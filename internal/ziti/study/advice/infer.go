@@ -17,7 +17,10 @@ func (s *search) inferBugs() []Diagnosis {
 		return describe([]string{start.Bug.String()}, "")
 	}
 	if s.cured == "" {
-		return describe(s.bugsOfNewest(), "the newest release fails in the same way, and this fix cures it there")
+		if names := s.bugsIn(model.Newest().Name); len(names) > 0 {
+			return describe(names, "the newest release fails in the same way, and this fix cures it there")
+		}
+		return s.bugsFixedLately()
 	}
 	if names := s.switchesOfNamedVersions(); names != nil {
 		return describe(names, "")
@@ -29,7 +32,21 @@ func (s *search) inferBugs() []Diagnosis {
 	if names == nil { // That version may pass only because it has other timeouts.
 		names = s.fixedBugs(facts.Read("ziti").Newest)
 	}
+	if names == nil {
+		return s.bugsFixedLately()
+	}
 	return describe(names, elsewhere)
+}
+
+// bugsFixedLately attributes the same failure in the first release that has fixes as switches, if the newest has fixed
+// one of its bugs.
+func (s *search) bugsFixedLately() []Diagnosis {
+	const first = "ziti-2.1.0"
+	names, fixed := s.bugsIn(first), model.Newest().Fixes().Names()
+	if !slices.ContainsFunc(names, func(name string) bool { return slices.Contains(fixed, name) }) {
+		return nil
+	}
+	return describe(names, first+" fails in the same way, and this fix cures it there")
 }
 
 // elsewhere is the evidence of showsElsewhere.
@@ -109,24 +126,23 @@ func (s *search) differ(with, without setup) bool {
 		s.isFreeOf(without, s.isFailure)
 }
 
-// bugsOfNewest attributes the same failure in the newest release, which has its fixes as switches. It leaves out the
-// bugs that are known to be younger than the failing version.
-func (s *search) bugsOfNewest() []string {
+// bugsIn attributes the same failure in a release that has its fixes as switches. It leaves out the bugs
+// that are known to be younger than the failing version.
+func (s *search) bugsIn(release string) []string {
 	if attribution.Covers(s.failure.Algorithm) && !s.Plan.NamesVersions() {
 		return nil // Attribution has tried these fixes already.
 	}
 	property := s.failure.Property
-	names, ok := s.openBugs[property]
+	names, ok := s.openBugs[release+property]
 	if !ok {
-		newest, _, _ := model.ForVersion(facts.Read("ziti").Newest)
-		in := s.allAt(newest.Name)
+		in := s.allAt(release)
 		if o := s.run(in, s.failure.Seed); o != nil && resultOf(policy.Decide(o)).violates(s.isFailure) {
 			names, _ = attribution.Diagnose(o.Outcome, property, s.rerun(s.failure, in.set)) // Too large a run gets no name.
 		}
 		if s.openBugs == nil {
 			s.openBugs = map[string][]string{}
 		}
-		s.openBugs[property] = names
+		s.openBugs[release+property] = names
 	}
 	return slices.DeleteFunc(slices.Clone(names), func(name string) bool {
 		fact := facts.Of(name)
