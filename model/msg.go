@@ -12,7 +12,8 @@ const (
 	_ Kind = iota
 
 	// CtrlAddresses: C->R on connect and on membership change. [Flags&IsLeader, Index=raft configuration
-	// index, Body=*NodeList of controllers] (UpdateCtrlAddresses)
+	// index, Body=*NodeList of controllers] (UpdateCtrlAddresses). The first one also stands for the channel's hello:
+	// Flags&On is the capability of a controller with the fix for S66.
 	CtrlAddresses
 	// LeaderIs: C->R, sent by each controller to its routers when it becomes the leader. [Peer=leader; Index is always 0,
 	// as upstream; with the fix for S02, Aux=raft term] (UpdateClusterLeader)

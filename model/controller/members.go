@@ -99,9 +99,9 @@ func (c *controller) catchUpMembers() {
 // listOfMembers returns the message with the list, without a claim to lead.
 func (c *controller) listOfMembers() model.Msg {
 	if old := c.lists.loaded; old.list != nil {
-		return model.Msg{Kind: model.CtrlAddresses, Index: old.index, Body: old.list}
+		return model.Msg{Kind: model.CtrlAddresses, Flags: c.capabilities(), Index: old.index, Body: old.list}
 	}
-	return model.Msg{Kind: model.CtrlAddresses, Index: c.confIndex, Body: c.members}
+	return model.Msg{Kind: model.CtrlAddresses, Flags: c.capabilities(), Index: c.confIndex, Body: c.members}
 }
 
 // claimedTerm returns the raft term that a leader names to routers, or 0 without the fix for S02 (LeadershipTerm in
@@ -128,7 +128,7 @@ func (c *controller) sendInitialAddresses(ch *channel) {
 	if c.cfg.Standalone && c.cfg.Release < model.ZitiGossip {
 		// Without raft OpenZiti sends no list, so its routers never learn of a leader (NewController in
 		// controller/controller.go). This message only completes the handshake.
-		hello := model.Msg{Kind: model.CtrlAddresses}
+		hello := model.Msg{Kind: model.CtrlAddresses, Flags: c.capabilities()}
 		if c.cfg.UpToRevision6 {
 			hello.Body = c.members
 		}
@@ -162,7 +162,7 @@ func (c *controller) sendAddresses(ch *channel) {
 	// The release line of that backport claims to lead only in a list that has the sender (IsLeaderList, 8ad49dcfe).
 	withholdsClaim := c.profile.listIndex == byMembers && c.has(fixFollowersOnlyAdd) && !slices.Contains(members, c.self)
 	if c.log.IsLeader() && !withholdsClaim {
-		m.Flags, m.Body = model.IsLeader, &model.NodeList{Nodes: members, RaftTerm: c.claimedTerm()}
+		m.Flags, m.Body = m.Flags|model.IsLeader, &model.NodeList{Nodes: members, RaftTerm: c.claimedTerm()}
 	}
 	if c.gossip != nil {
 		m.Aux = 1

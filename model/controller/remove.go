@@ -74,6 +74,15 @@ func (c *controller) removeCurrent(m model.Msg) {
 	c.submitDeletes(m, terms)
 }
 
+// capabilities returns the flag by which a controller tells routers that it takes removals without a timeout
+// (ControllerAsyncTerminatorRemove in common/capabilities, 444999bc5).
+func (c *controller) capabilities() model.Flags {
+	if len(c.cfg.SDKs) > 0 && c.has(fixRemoveWithoutTimeout) { // Only the terminators of programs are removed like that.
+		return model.On
+	}
+	return 0
+}
+
 // assumesCreateApplied reports whether the controller takes the create of the i-th terminator in the remove request m
 // to have been applied. It does if the router says that the create was confirmed, and with a modelled bug in any case.
 func (c *controller) assumesCreateApplied(m *model.Msg, i int) bool {

@@ -38,6 +38,7 @@ type channel struct {
 	listed          bool   // the router's own list of members, which it saves, has the controller
 	unlisted        bool   // the latest list of the cluster's members lacks the controller
 	gossips         bool   // the controller runs ziti-gossip, and so does this router
+	removesAsync    bool   // the controller takes removals without a timeout
 	gossipReady     bool   // the controller has received the epoch over this connection
 	connectCount    uint64 // connections established so far
 	backlog         []queuedMsg
@@ -363,6 +364,9 @@ func (ch *channel) canon(c *sim.Canon, r *Router) {
 		return
 	}
 	ch.heartbeat.Canon(c)
+	if ch.removesAsync {
+		c.Flag("async", true)
+	}
 	if !ch.connected() {
 		c.When("lost", ch.lostAt)
 	}

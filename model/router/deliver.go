@@ -23,6 +23,7 @@ func (r *Router) handleMessage(in *sim.Input[model.Msg]) {
 		routerGossips, ctrlGossips := r.gossip != nil, in.Msg.Aux != 0
 		ch.gossips = routerGossips && ctrlGossips
 		ch.gossipReady = false // Gossip has a handshake of its own.
+		ch.removesAsync = in.Msg.Flags&model.On != 0
 		r.handleHello(ch)
 	}
 	// Some releases block the reader for a while after a reconnect.

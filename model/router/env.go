@@ -70,6 +70,9 @@ func (e env) QueuesOffline(ctrl sim.NodeID) bool {
 	return !e.r.channelTo(ctrl).connected()
 }
 
+// RemovesAsync reports whether ctrl has said in its hello that it takes removals without a timeout.
+func (e env) RemovesAsync(ctrl sim.NodeID) bool { return e.r.channelTo(ctrl).removesAsync }
+
 // LeaderConnected implements hosting.Env.
 func (e env) LeaderConnected() bool { return e.r.leaderConnected() || e.r.onlyGossips() }
 

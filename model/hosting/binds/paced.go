@@ -61,6 +61,11 @@ type pendingRemove struct {
 	sentTo sim.NodeID // only the fix for S67 sets it
 }
 
+// capabilities is an environment whose controllers may have other versions than the router.
+type capabilities interface {
+	RemovesAsync(ctrl sim.NodeID) bool
+}
+
 // sendRemove asks the leader to remove the terminators, without blocking a worker until the reply. If there is no
 // controller, the rate limiter is full or the send fails, it puts the terminators back into the delete set and
 // returns false.
@@ -72,9 +77,14 @@ func (r *registry) sendRemove(list []*terminator) bool {
 		r.returnToDeleteSet(list)
 		return false
 	}
-	body := &model.TermList{}
 	for _, t := range list {
 		t.attempted, t.lastAttempt = true, r.env.Now()
+	}
+	if hellos, ok := r.env.(capabilities); ok && !r.isZitiNext && !hellos.RemovesAsync(ctrl) {
+		return r.submitRemoveJob(list) // The controller is older than this router.
+	}
+	body := &model.TermList{}
+	for _, t := range list {
 		// Made tells the leader that the create was confirmed, so that it may skip the delete if the row is gone.
 		body.Terms, body.Made = append(body.Terms, t.id), append(body.Made, t.createConfirmed)
 	}
