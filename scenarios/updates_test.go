@@ -3,6 +3,8 @@ package scenarios_test
 import (
 	"flag"
 	"fmt"
+	"os"
+	"path/filepath"
 	"strings"
 	"testing"
 
@@ -89,6 +91,49 @@ func TestManyUpdatesAreNoOscillation(t *testing.T) {
 			if v := o.Report.Verdict("same-values"); alarms(o) != nil || v.Status != verdict.Holds {
 				t.Errorf("%s, %d updates: %v; same-values: %s", algorithm, updates, alarms(o), v.Text)
 			}
+		}
+	}
+}
+
+// If every answer takes longer than the timeout, a health check of OpenZiti repeats its update for ever. Each of those
+// is written, unless the leader skips it. Gyre's fix and the reference wait longer, and come to rest.
+func TestEndlessUpdatesAreAnOscillation(t *testing.T) {
+	p := plantest.Parse(t, "# slow: answers.\n\ncluster controllers=1 routers=1\nservice web on rtr1\n"+
+		"link rtr1<->ctl1 latency=3s\n\n5m cost web on rtr1 to 3\nsettle 45m\n")
+	for algorithm, want := range map[string]verdict.Status{
+		"ziti-2.1.0": verdict.Violated, "ziti-2.1.0-S78": verdict.Holds, "reference": verdict.Holds,
+	} {
+		o := runUpdates(t, p, algorithm)
+		if v := o.Report.Verdict("no-spin"); v.Status != want || o.Report.Deletes != 0 {
+			t.Errorf("%s: no-spin is %s after %d deletes, want %s: %s", algorithm, v.Status, o.Report.Deletes, want, v.Text)
+		}
+		if got := play.Summary(o, "no-spin"); want == verdict.Violated && !strings.HasSuffix(got, " updates") {
+			t.Errorf("%s: the summary is %q", algorithm, got)
+		}
+	}
+}
+
+// Each bug in the updates of a terminator shows in its scenario, and its fix removes it.
+func TestScenariosOfUpdatesMeetExpectations(t *testing.T) {
+	files, err := filepath.Glob("suspects/S7[3-9]-*.txt")
+	if err != nil || len(files) == 0 {
+		t.Fatalf("no scenarios: %v", err)
+	}
+	for _, file := range files {
+		text, err := os.ReadFile(file)
+		if err != nil {
+			t.Fatal(err)
+		}
+		p := plantest.Parse(t, string(text))
+		_, table, _ := strings.Cut(string(text), "----\n")
+		for line := range strings.Lines(table) {
+			words := strings.Fields(line)
+			if got := statusIn(play.Summary(runUpdates(t, p, words[0]), "same-values")); got != words[1] {
+				t.Errorf("%s: %s in %s, want %s", file, got, words[0], words[1])
+			}
+		}
+		if found := alarms(runUpdates(t, p, "ziti-fixed")); found != nil {
+			t.Errorf("%s: ziti-fixed: %v", file, found)
 		}
 	}
 }

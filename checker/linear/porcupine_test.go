@@ -24,6 +24,10 @@ func TestSequentialSpecifications(t *testing.T) {
 	}{
 		{"get", present, Op{Act: actGet, Present: true}, Blind, &present},
 		{"wrong get", absent, Op{Act: actGet, Present: true}, Blind, nil},
+		{"update", present, Op{Act: actUpdate, Known: true, Present: true}, Ordered, &present},
+		{"update of a row that is gone", absent, Op{Act: actUpdate, Known: true, Present: true}, Ordered, nil},
+		{"update that finds no row", absent, Op{Act: actUpdate, Known: true}, Ordered, &absent},
+		{"update that misses the row", present, Op{Act: actUpdate, Known: true}, Ordered, nil},
 		{"next write", absent, Op{Act: actCreate, Known: true, Position: 1}, Ordered, &present},
 		{"write out of order", absent, Op{Act: actCreate, Known: true, Position: 3}, Ordered, nil},
 		{"write in any order", absent, Op{Act: actCreate, Known: true, Position: 3}, Blind, &present},

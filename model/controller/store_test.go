@@ -5,6 +5,7 @@ import (
 	"math/rand/v2"
 	"testing"
 
+	"gyre/internal/zitibase/attr"
 	"gyre/model"
 	"gyre/model/raftlog"
 	"gyre/sim"
@@ -23,7 +24,7 @@ func (d *db) content() string {
 		s += fmt.Sprintln("router", i, of.count, of.identity.index)
 		for k := of.first; k != 0; k = d.rows[k].next {
 			r := d.rows[k]
-			s += fmt.Sprintln(r.term, r.service, r.ordinal, r.router, r.source, r.index)
+			s += fmt.Sprintln(r.term, r.service, r.ordinal, r.router, r.source, r.index, r.values.now)
 		}
 		for _, p := range of.policies {
 			s += fmt.Sprintln("policy", p.service, p.maxTerminators, p.lastMaxTerminators, p.allowed, p.contentIndex,
@@ -63,8 +64,14 @@ func draw(rnd *rand.Rand) model.Entry {
 	e := model.Entry{Service: 1 + model.ServiceID(rnd.IntN(3)), Router: rtr4 + sim.NodeID(rnd.IntN(2)),
 		N: uint16(rnd.IntN(3))}
 	e.Verb = model.CreateTerm + model.Verb(rnd.IntN(10))
+	if rnd.IntN(4) == 0 {
+		e.Verb = model.UpdateTerm
+	}
+	if e.Verb == model.CreateTerm || e.Verb == model.UpdateTerm {
+		e.Update = attr.Values{Cost: uint16(rnd.IntN(3)), Key: rnd.Uint32N(3)}.Only(attr.Fields(1 + rnd.IntN(7)))
+	}
 	switch e.Verb {
-	case model.CreateTerm, model.DeleteTerm:
+	case model.CreateTerm, model.UpdateTerm, model.DeleteTerm:
 		e.Term = id()
 		e.Router = e.Term.Router()
 	case model.DeleteTerms:

@@ -7,6 +7,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 	"pgregory.net/rapid"
 
+	"gyre/internal/zitibase/attr"
 	"gyre/model"
 	"gyre/sim"
 )
@@ -28,6 +29,10 @@ func drawEntry(t *rapid.T) (proposal, model.Entry) {
 		Term:    model.TermID(rapid.Uint64().Draw(t, "term")),
 	}
 	e.IfAbsent = rapid.Bool().Draw(t, "if absent")
+	e.Update = attr.Values{
+		Cost: rapid.Uint16().Draw(t, "cost"), Precedence: attr.Precedence(rapid.IntRange(0, 2).Draw(t, "precedence")),
+		Key: rapid.Uint32().Draw(t, "key"),
+	}.Only(attr.Fields(rapid.IntRange(0, int(attr.AllFields)).Draw(t, "fields")))
 	for _, id := range rapid.SliceOfN(rapid.Uint64(), 0, 60).Draw(t, "terms") {
 		e.Terms = append(e.Terms, model.TermID(id))
 	}

@@ -89,7 +89,8 @@ type Router struct {
 	unansweredRemoves []model.Msg
 	denied            []model.TermID // ascending
 
-	pendingUpdates []pendingUpdate // oldest first
+	pendingUpdates  []pendingUpdate // oldest first
+	updateDoublings uint8           // of their timeout
 
 	tunnelerStarted bool // the tunneler runs
 	tunnel          tunnel

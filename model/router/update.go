@@ -13,23 +13,33 @@ type pendingUpdate struct {
 	deadline sim.Time
 }
 
-// trackUpdate starts the timeout of a request to update a terminator.
+// maxUpdateDoublings limits how often the timeout of updates doubles.
+const maxUpdateDoublings = 4
+
+// trackUpdate starts the timeout of a request to update a terminator. In OpenZiti that is fixed, so an update is
+// repeated for ever if every answer takes longer. A router that repairsValues doubles it until one comes in time.
 func (r *Router) trackUpdate(request *model.Msg) {
-	r.pendingUpdates = append(r.pendingUpdates, pendingUpdate{*request, r.now.Add(r.params.RequestTimeout)})
-	r.schedule(r.params.RequestTimeout, actionUpdateTimeout, noController)
+	timeout := r.params.RequestTimeout << r.updateDoublings
+	r.pendingUpdates = append(r.pendingUpdates, pendingUpdate{*request, r.now.Add(timeout)})
+	r.schedule(timeout, actionUpdateTimeout, noController)
 }
 
 // handleUpdateReply ends the update that m answers, unless that has timed out.
 func (r *Router) handleUpdateReply(m *model.Msg) {
 	if i := slices.IndexFunc(r.pendingUpdates, func(p pendingUpdate) bool { return p.request.Req == m.Req }); i >= 0 {
+		r.updateDoublings = 0
 		r.finishUpdate(i, m.Code == model.OK)
 	}
 }
 
 // timeOutUpdates ends the updates that have no reply in time. A controller may still write them.
 func (r *Router) timeOutUpdates() {
-	for len(r.pendingUpdates) > 0 && r.pendingUpdates[0].deadline <= r.now {
-		r.finishUpdate(0, false)
+	isDue := func(p pendingUpdate) bool { return p.deadline <= r.now }
+	if slices.ContainsFunc(r.pendingUpdates, isDue) && r.repairsValues() {
+		r.updateDoublings = min(r.updateDoublings+1, maxUpdateDoublings)
+	}
+	for i := slices.IndexFunc(r.pendingUpdates, isDue); i >= 0; i = slices.IndexFunc(r.pendingUpdates, isDue) {
+		r.finishUpdate(i, false)
 	}
 }
 
@@ -50,6 +60,9 @@ func (r *Router) canonUpdates(c *sim.Canon) {
 	for i := range r.pendingUpdates {
 		r.pendingUpdates[i].request.Canon(c)
 		c.When("until", r.pendingUpdates[i].deadline)
+	}
+	if r.updateDoublings > 0 {
+		c.Int("doublings", int64(r.updateDoublings))
 	}
 	for _, h := range r.tunnel.health {
 		h.canon(c)

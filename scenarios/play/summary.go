@@ -50,6 +50,9 @@ func formatSummary(status, rest string) string {
 // and deleted over and over), or else which terminator is wrong and since when.
 func violationDetails(o *Outcome, v *verdict.Verdict) string {
 	operations := strconv.FormatUint(v.Creates+v.Deletes, 10) + " lifecycle operations"
+	if isUpdatedOnly := v.Creates+v.Deletes == 0 && v.Breaches > 0; isUpdatedOnly && v.Property == "no-spin" {
+		operations = strconv.FormatUint(v.Breaches, 10) + " updates"
+	}
 	switch {
 	// The state of the whole world repeats, so the spin never ends.
 	case v.Rung == verdict.Lasso:

@@ -14,23 +14,26 @@ const noUpdatesInGossip = "has no updates in ziti-gossip (write drain)"
 func updateDirectives() []row {
 	return []row{
 		{
-			Usage: "TIME cost SERVICE on HOSTS to N",
-			Text:  "The programs, or the routers' health checks, set the cost of their terminators.",
+			Usage:  "TIME cost SERVICE on HOSTS to N",
+			Text:   "The programs, or the routers' health checks, set the cost of their terminators.",
+			Reason: "a documented bug does, S73",
 			On: func(c *Cluster, d *directive, t target) string {
 				return c.update(t, attr.Values{Cost: uint16(d.Count)}.Only(attr.CostField))
 			},
 		},
 		{
-			Usage: "TIME precedence SERVICE on HOSTS to default|required|failed",
-			Text:  "They set the precedence. A host forgets both when it restarts, listens anew or hosts the service anew.",
+			Usage:  "TIME precedence SERVICE on HOSTS to default|required|failed",
+			Text:   "They set the precedence. A host forgets both when it restarts, listens anew or hosts the service anew.",
+			Reason: "a documented bug does, S78",
 			On: func(c *Cluster, d *directive, t target) string {
 				to := map[string]attr.Precedence{"required": attr.Required, "failed": attr.Failed}[d.Word]
 				return c.update(t, attr.Values{Precedence: to}.Only(attr.PrecedenceField))
 			},
 		},
 		{
-			Usage: "TIME rekey SDKS",
-			Text:  "The programs make a new key, and bind again under the same listener id, which takes the terminators over.",
+			Usage:  "TIME rekey SDKS",
+			Text:   "The programs make a new key, and bind again under the same listener id, to take the terminators over.",
+			Reason: "a documented bug does, S74",
 			On: func(c *Cluster, _ *directive, t target) string {
 				if c.config.Gossips() {
 					return noUpdatesInGossip

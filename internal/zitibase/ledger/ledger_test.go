@@ -6,6 +6,7 @@ import (
 	"strings"
 	"testing"
 
+	"gyre/internal/zitibase/attr"
 	"gyre/internal/zitibase/ledger"
 	"gyre/model"
 )
@@ -22,13 +23,30 @@ func script(l *ledger.Ledger, index uint64, code model.Code, e model.Entry) stri
 		return "known"
 	}
 	for _, f := range l.Facts() {
-		word := [...]string{"nothing", "created", "renewed", "deleted", "spared", "ruled"}[f.Kind]
+		word := [...]string{"nothing", "created", "renewed", "deleted", "spared", "ruled", "updated"}[f.Kind]
 		if f.Kind == ledger.Ruled {
 			word = fmt.Sprintf("%v->%v", f.Was, f.Now)
 		}
 		words = append(words, word)
 	}
 	return strings.Join(words, " ")
+}
+
+func TestUpdateSetsOnlyItsFieldsOfARowThatExists(t *testing.T) {
+	l, first := ledger.New(), attr.Values{Cost: 1, Key: 2}
+	update := model.Entry{Verb: model.UpdateTerm, Term: 7, Update: attr.Values{Cost: 5}.Only(attr.CostField)}
+	got := []string{
+		script(l, 1, model.NotFound, update),
+		script(l, 2, model.OK, model.Entry{Verb: model.CreateTerm, Term: 7, Update: first.Changed()}),
+		script(l, 3, model.OK, update),
+	}
+	if want := []string{"nothing", "created", "updated"}; !slices.Equal(got, want) || !l.Facts()[0].Changes() {
+		t.Errorf("facts %v, want %v and a change", got, want)
+	}
+	script(l, 4, model.OK, update)
+	if r, _ := l.Row(7); r.Values != (attr.Values{Cost: 5, Key: 2}) || l.Facts()[0].Changes() {
+		t.Errorf("after the same update again: %+v", l.Facts())
+	}
 }
 
 func TestEntriesYieldFacts(t *testing.T) {

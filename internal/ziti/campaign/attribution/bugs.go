@@ -95,7 +95,7 @@ var suspects = []suspect{
 	{75, "same-values", "a router creates a terminator again without the cost and precedence of its health check"},
 	{77, "same-values", "a restarted router's terminator keeps the precedence that an earlier health check has set"},
 	{79, "same-values", "a router holds back updates for ever, because the answer to a create was lost"},
-	{78, "same-values", "an older update of a terminator is written last, and nobody notices"},
+	{78, "same-values no-spin", "an older update of a terminator is written last, and nobody notices"},
 }
 
 // sharedIdentity is the bug of two routers with one identity. Its fix also acts after any half-open connection, so it
