@@ -147,7 +147,9 @@ func (h *Host) nextBindAttempt() sim.Time {
 }
 
 func (h *Host) isBound(l *listener, node sim.NodeID) bool {
-	return slices.ContainsFunc(h.binds, func(b bind) bool { return b.router == node && b.listener == l.id && !b.isReplaced })
+	return slices.ContainsFunc(h.binds, func(b bind) bool {
+		return b.router == node && b.listener == l.id && !b.isReplaced
+	})
 }
 
 func (r *router) connected() bool { return r.conn != 0 }
