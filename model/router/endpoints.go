@@ -19,7 +19,8 @@ func (r *Router) saveEndpoints(list []sim.NodeID) {
 		ch.listed, hasChanged = listed, hasChanged || listed != ch.listed
 	}
 	if hasChanged && !r.cfg.UpToRevision6 {
-		r.out.Save(fileEndpoints, slotMembers, model.Msg{Kind: model.Record, Body: &model.NodeList{Nodes: list}})
+		record := model.Msg{Kind: model.Record, Index: r.newestList, Body: &model.NodeList{Nodes: list}}
+		r.out.Save(fileEndpoints, slotMembers, record)
 	}
 }
 
@@ -37,6 +38,7 @@ func (r *Router) loadEndpoints(disk *sim.Disk[model.Msg]) {
 	}
 	record, _ := disk.Get(fileEndpoints, slotMembers)
 	if list, ok := record.Body.(*model.NodeList); ok && len(list.Nodes) > 0 {
+		r.newestList = record.Index
 		for _, ctrl := range list.Nodes {
 			r.channelTo(ctrl).listed = true
 		}

@@ -17,6 +17,9 @@ const (
 	fixAdoptCommittedMembers model.Suspect = 60
 )
 
+// fixBelieveNewerList is Gyre's fix for a bug that OpenZiti's fix for S58 has brought.
+const fixBelieveNewerList model.Suspect = 80
+
 // askForMembersEvery is how often a router that waits for the leader's list asks for it (askForLeaderList).
 const askForMembersEvery = 30 * sim.Second
 
@@ -40,14 +43,26 @@ func (r *Router) handleControllerList(from sim.NodeID, m *model.Msg) {
 		return
 	}
 
+	showsRemoval := false
+	if !fromLeader && r.ordersFollowersLists() {
+		if version < r.newestList {
+			isNewer, isEqual = false, false
+		}
+		showsRemoval = r.newestList != 0 && version > r.newestList && r.knowsOthersThan(list.Nodes) &&
+			(r.profile.keepsControllers || r.applies(fixBelieveNewerList))
+	}
+	if isNewer && r.ordersFollowersLists() {
+		r.newestList = version
+	}
+
 	// A leader is a member, so its list is out of date if it lacks the leader (applyLeaderList, 2fa704324).
 	lacksLeader := fromLeader && !slices.Contains(list.Nodes, from) && r.applies(fixAdoptCommittedMembers)
-	onlyAdds := lacksLeader || !fromLeader && r.followersOnlyAdd()
+	onlyAdds := lacksLeader || !fromLeader && r.followersOnlyAdd() && !showsRemoval
 	heard := model.Msg{Kind: m.Kind, Flags: m.Flags, Index: version}
 	switch {
 	case isNewer && !onlyAdds:
 		r.setControllers(list.Nodes)
-		if fromLeader || !r.has(fixOnlyLeaderSetsIndex) {
+		if fromLeader || showsRemoval || !r.has(fixOnlyLeaderSetsIndex) {
 			r.listVersion = version
 		}
 		heard.Code = model.OK
@@ -76,6 +91,13 @@ func (r *Router) handleControllerList(from sim.NodeID, m *model.Msg) {
 // 942d1a72b).
 func (r *Router) followersOnlyAdd() bool {
 	return r.profile.keepsControllers || r.has(fixFollowersOnlyAdd)
+}
+
+// ordersFollowersLists reports whether the router compares a follower's list with the newest one that it has had, also
+// before a restart. Every list has been committed, so a newer one that omits a controller proves its removal. OpenZiti
+// waits for the leader's list, and so a router that cannot reach the leader keeps a removed controller (S80).
+func (r *Router) ordersFollowersLists() bool {
+	return r.profile.keepsControllers || r.followersOnlyAdd() && r.has(fixBelieveNewerList)
 }
 
 // keepsOmitted is followersOnlyAdd for a list that omits a controller, which is when the fix acts.

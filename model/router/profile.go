@@ -17,7 +17,7 @@ type profile struct {
 	// The list of members.
 	dialsByID        bool // lists and redials know a controller by its id, which a configured endpoint lacks (S59)
 	asksForMembers   bool // with the fix for S58, the router asks for the leader's list; the backport to 1.6 does not
-	keepsControllers bool // Gyre's own algorithms have the fix for S58 without a switch
+	keepsControllers bool // Gyre's own algorithms have the fixes for S58 and S80 without a switch
 
 	// Who leads.
 	tracksLeader    bool // the router knows who leads; of two lists of controllers only the newer counts

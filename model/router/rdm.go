@@ -60,7 +60,7 @@ func (d *dataModel) replaceModel(services []model.Wanted, modelVersion, identity
 	// If the model goes back in time, the versions of the list of controllers and of the leader may be too high as well.
 	// Forget them, so that the next announcements are accepted.
 	if modelVersion < d.index && r.profile.tracksLeader {
-		r.listVersion, r.leaderVersion, r.highestClaim = 0, 0, leaderClaim{}
+		r.listVersion, r.leaderVersion, r.newestList, r.highestClaim = 0, 0, 0, leaderClaim{}
 	}
 
 	oldServices, isFirstModel := d.services, !d.loaded

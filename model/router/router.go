@@ -74,6 +74,7 @@ type Router struct {
 	leader        sim.NodeID
 	listVersion   uint64
 	leaderVersion uint64
+	newestList    uint64      // the index of the newest list from any controller; only with the fix for S80
 	highestClaim  leaderClaim // only with the fix for S02
 
 	limiter  limiter
@@ -378,6 +379,9 @@ func (r *Router) Canon(c *sim.Canon) {
 	c.Count("version", r.listVersion, base)
 	c.Flag("announced", r.leaderVersion != 0)
 	c.Count("version", r.leaderVersion, base)
+	if r.newestList != 0 {
+		c.Count("newest", r.newestList, r.newestList)
+	}
 	if claim := r.highestClaim; claim.term != 0 {
 		c.Node("claimant", claim.ctrl)
 		c.Count("term", claim.term, claim.term)

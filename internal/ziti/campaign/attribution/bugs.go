@@ -88,6 +88,7 @@ var suspects = []suspect{
 	{58, missing, "a follower's old list of members makes a router drop the leader"},
 	{59, missing, "a router never dials a standalone controller again after it has closed a silent channel"},
 	{60, missing, "a leader that has started from a snapshot sends an old list of members"},
+	{80, missing + " " + leftOver, "a router that cannot reach the leader keeps a controller that has been removed"},
 	{61, delayed, "a takeover loses a create that has not been sent yet"},
 	{63, "reachable", "a controller keeps choosing a terminator that is being closed"},
 	{73, "same-values", "a router loses a program's update of the cost or precedence"},
