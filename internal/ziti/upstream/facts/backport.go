@@ -8,7 +8,7 @@ import (
 )
 
 // A commit is taken for a backport of another if they have a third of the smaller one's changed lines in common, in the
-// files of a row. Titles do not count: a backport may have another title, or the same title and less content.
+// files of a row. A backport may have another title, or the same title and less content.
 const (
 	sharedPart     = 3
 	sharedLinesMin = 3 // or all, if the original has fewer
@@ -30,6 +30,9 @@ func (s *rowSearch) findBackports(originals []string, column string) error {
 			return err
 		}
 		if original == "" {
+			if err := s.noteNamesake(c, originals); err != nil {
+				return err
+			}
 			continue
 		}
 		missing, err := s.missingFrom(c.hash, original)
@@ -43,6 +46,29 @@ func (s *rowSearch) findBackports(originals []string, column string) error {
 		}
 		if err := s.note(c, what); err != nil {
 			return err
+		}
+	}
+	return nil
+}
+
+// issueSuffix matches the parts of a title that differ in a backport: its issue, its pull request, and the word backport.
+var issueSuffix = regexp.MustCompile(`(?i)[.,]?\s*((fix(es)?|for)\s+\S*#\d+|\(#\d+\)|\[?backport\S*)`)
+
+func titleOf(message string) string {
+	subject, _, _ := strings.Cut(message, "\n")
+	return strings.TrimSpace(issueSuffix.ReplaceAllString(subject, ""))
+}
+
+// noteNamesake notes a candidate that has the title of an original and not its content. It may have been written anew
+// for older code, or lack the fix.
+func (s *rowSearch) noteNamesake(c candidate, originals []string) error {
+	for _, original := range originals {
+		subject, err := s.git("log", "-1", "--format=%s", original)
+		if err != nil {
+			return err
+		}
+		if titleOf(subject) == titleOf(c.message) {
+			return s.note(c, "has only the title of "+original)
 		}
 	}
 	return nil
@@ -103,7 +129,7 @@ func (s *rowSearch) missingFrom(backport, original string) (missing []string, er
 		return nil, err
 	}
 	for _, place := range s.row.Code {
-		lines := slices.DeleteFunc(wanted[place], func(line string) bool { return strings.Trim(line, "+-{}() ") == "" })
+		lines := slices.DeleteFunc(wanted[place], func(line string) bool { return commonplace.MatchString(line[1:]) })
 		switch lacking := len(subtract(lines, have[place])); {
 		case lacking == 0:
 		case lacking == len(lines):
