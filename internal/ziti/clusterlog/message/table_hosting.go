@@ -9,7 +9,7 @@ package message
 var aboutHosting = []string{
 	"terminatorId", "create.terminator", "reateTerminator", "reateTunnelTerminator",
 	"processBind", "hosting error: ", "bind request ", "creating listener ", "establish listener",
-	"sessionType=[Bind]", "sessionType=Bind", `"sessionType":"Bind"`,
+	"sessionType=[Bind]", "sessionType=Bind", `sessionType="Bind"`, `"sessionType":"Bind"`,
 }
 
 // specific has messages, mostly of processes that exit, whose lines also contain the text of a more general row.

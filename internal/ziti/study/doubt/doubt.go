@@ -19,8 +19,8 @@ import (
 // Doubt is a reason why a run proves less than it seems to: it involves a version that Gyre does not know,
 // or a bug that was not simulated.
 type Doubt struct {
-	RunAs  string   // what was run instead: as OpenZiti v2.0.3
-	Why    string   // v2.0.8 is newer than what Gyre knows, of 22 August 2026
+	RunAs  string   // what was run instead: as OpenZiti v2.0.9
+	Why    string   // v2.0.10 is newer than what Gyre knows, of 21 December 2026
 	Breaks []string // the properties that may fail although they hold in the run; none: all
 	Causes []string // the properties that may hold although the run violates them
 }

@@ -42,7 +42,7 @@ func TestViolationThatDependsOnAGapIsNotKnown(t *testing.T) {
 		{"1.1.15", web + proxy + flagOff + halfOpen, ""},
 		{"1.1.15", web + proxy + strings.ReplaceAll(flagOff, "rtr2", "rtr1") + halfOpen, "ziti#2238"},
 		{"1.6.9", web + "version rtr1 1.3.3\nsettle 25m\n", "data model"},
-		{"1.6.21", web + proxy + halfOpen, "was not read"},
+		{"1.6.99", web + proxy + halfOpen, "was not read"},
 		{"1.3.3", "ziti-2692", ""}, // It outlasts the restarts of ziti#2694.
 		{"1.6.20", "sdk-golang-817", ""},
 	} {
