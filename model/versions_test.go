@@ -124,6 +124,7 @@ func TestWhichVersionHasWhichFix(t *testing.T) {
 		"S02 S32 S46 S60 S65": "bbbb b bbbbbbf bbff",
 		"S67":                 "---- - ----bbb --bb",
 		"S68 S69 S79":         "---- - ------b --bb",
+		"S80":                 "---b - ------b --bb",
 		"S63":                 "bbbb b bbbbbbb bbff",
 	} {
 		for id := range strings.FieldsSeq(ids) {

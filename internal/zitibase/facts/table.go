@@ -748,6 +748,14 @@ func All() []Fact {
 				"xgress_edge/hosted.go:reconcileCreate",
 		},
 		{
+			ID: "S80", In: "ziti", Issue: "none", Evidence: "commit", Open: true,
+			Ranges:     []Range{{"v1.6.23", "v1.6.23"}, {"v2.0.9", "v2.0.9"}, {"v2.1.0-pre3", "v2.1.0-pre4"}},
+			Introduced: "2026-10-16",
+			Source: "since 942d1a72b (v2.1.0-pre3), 4da6c79b5 (v2.0.9), " +
+				"35bac1e90 (v1.6.23), in " +
+				"update_ctrl_addresses.go:applyFollowerList",
+		},
+		{
 			ID: "stale-yes", In: "ziti", Issue: "none", Evidence: "commit", Open: false,
 			Ranges: []Range{{"", "v1.6.5"}},
 			Fixed:  []string{"v1.6.6"},
