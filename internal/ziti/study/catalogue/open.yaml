@@ -1316,6 +1316,22 @@ bugs:
     shows: same-values
     fix: Do not let the new values of an established terminator wait for the answer to its create.
 
+  - name: S80
+    title: A router that cannot reach the leader keeps a removed controller
+    symptom: A router hosts no new service, although it is connected to followers that know it.
+    preconditions:
+      - A router has no channel to the leader.
+      - The controller from which it gets its data model is removed from the cluster, and keeps running.
+    source:
+      - at: ziti/router/handler_ctrl/update_ctrl_addresses.go:340-359
+        what: A follower's list only adds, however new it is. The router asks for the leader's, which never comes.
+      - at: ziti/router/state/manager.go:810-835
+        what: The router keeps its subscription for as long as that controller answers.
+    versions: It came with the fix of S58.
+    scenario: scenarios/suspects/S80-kept-controller.txt
+    shows: reachable
+    fix: Save the index with the list of controllers, and let a follower's list with a higher index drop a controller.
+
   # These were found by running OpenZiti's own code in virtual time. Their scenarios have the steps and the fixes.
 
   - name: no-controllers
