@@ -3,6 +3,7 @@ package openziti
 import (
 	"math"
 	"os"
+	"path/filepath"
 	"strings"
 	"testing"
 
@@ -10,6 +11,7 @@ import (
 
 	"gyre/internal/testkit/check"
 	"gyre/internal/ziti/upstream/realcode"
+	"gyre/model"
 	"gyre/scenarios/plan"
 )
 
@@ -95,8 +97,8 @@ func TestBudgetOfAllSeedsIsPositive(t *testing.T) {
 func TestReplacingAnUnusableBaselineSaysThatRisesWereNotChecked(t *testing.T) {
 	dir := t.TempDir()
 	for _, hasOld := range []bool{false, true} {
-		r := recorder{dir: dir}
-		_, err := r.prepare(nil)
+		r := recorder{dir: dir, release: model.Newest()}
+		_, err := r.prepare(filepath.Join(dir, "baseline"), nil)
 		check.Must(t, err)
 		var out strings.Builder
 		r.printChanges(&out, nil)

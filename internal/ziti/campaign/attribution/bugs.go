@@ -122,10 +122,11 @@ func (s suspect) broaderFix() model.Switches {
 }
 
 // followUps returns the fixes of the bugs that OpenZiti's fix of s has brought. They act only together with that.
-func (s suspect) followUps() model.Switches {
-	return model.SwitchesOf(map[model.Suspect][]model.Switch{
-		32: {model.Suspect(68), model.Suspect(69)}, 66: {model.Suspect(67)},
-	}[s.id]...)
+func (s suspect) followUps() (fixes model.Switches) {
+	for _, later := range map[model.Suspect][]model.Suspect{32: {68, 69}, 66: {67}}[s.id] {
+		fixes = fixes.With(later)
+	}
+	return fixes
 }
 
 // Named returns the bug with a name, or the zero Bug if there is none. The name may be that of a documented bug of

@@ -20,6 +20,7 @@ import (
 	"gyre/scenarios/generate"
 	"gyre/scenarios/plan"
 	"gyre/scenarios/play"
+	"gyre/sim"
 )
 
 const committedBaseline = "../../../../corpus/" + baseline.FileName
@@ -38,6 +39,44 @@ func guarded(t *testing.T, scenario string, seeds uint64) Config {
 	}
 	c.Generate = generate.Config{}
 	return c
+}
+
+func TestEachReleaseWithFixesHasItsOwnBaseline(t *testing.T) {
+	longtest.BeforeMerge(t, "it runs several campaigns")
+	for _, release := range baseline.Releases() {
+		c := guarded(t, "early-remove", 1)
+		c.Algorithms, c.StopFirst = []model.Algorithm{release}, true
+		if r := expectOutcome(t, c, cli.Holds); r.Baseline == nil || r.Baseline.Runs == 0 || r.Baseline.LeftOut != nil {
+			t.Fatalf("%s: compared %+v", release.Name, r.Baseline)
+		}
+		c.runPlan = plantest.WithHiddenBugs(model.BugsOf(model.B24))
+		rises := expectOutcome(t, c, cli.Violated).Regressions
+		if len(rises) == 0 || rises[0].Algorithm != release.Name {
+			t.Errorf("%s with B24: the regressions are %+v", release.Name, rises)
+		}
+	}
+}
+
+func TestUpgradesLeadToTheReleaseOfTheCampaign(t *testing.T) {
+	for _, release := range baseline.Releases() {
+		c, upgrades := config(t, release.Name, 1), 0
+		c.Generate = generate.Config{}
+		for seed := range sim.Seed(300) {
+			p := c.fromScratch(seed, c.generatorConfig())
+			for _, step := range p.Steps {
+				if step.Verb != "upgrade" {
+					continue
+				}
+				upgrades++
+				if from := p.Versions[0].Release; step.Word != release.Name || from != baseline.Before(release).Name {
+					t.Fatalf("%s, seed %d: an upgrade from %s to %s", release.Name, seed, from, step.Word)
+				}
+			}
+		}
+		if upgrades == 0 {
+			t.Errorf("%s: no scenario has an upgrade", release.Name)
+		}
+	}
 }
 
 // TestBugsThatComeBackAreRegressions brings back each catalogued bug, hidden from attribution.
