@@ -1327,6 +1327,7 @@ bugs:
         what: A follower's list only adds, however new it is. The router asks for the leader's, which never comes.
       - at: ziti/router/state/manager.go:810-835
         what: The router keeps its subscription for as long as that controller answers.
+    facts: [{id: S80}]
     versions: It came with the fix of S58.
     scenario: scenarios/suspects/S80-kept-controller.txt
     shows: reachable
