@@ -289,6 +289,8 @@ func describeCommit(entry *model.Entry) string {
 	switch {
 	case entry.Verb == model.CreateTerm:
 		return created
+	case entry.Verb == model.UpdateTerm:
+		return "commits an update of %s to " + entry.Update.String()
 	case entry.Verb == model.Drain:
 		return ""
 	case entry.Origin == model.ByOperator:
