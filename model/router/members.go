@@ -46,6 +46,9 @@ func (r *Router) handleControllerList(from sim.NodeID, m *model.Msg) {
 	showsRemoval := false
 	if !fromLeader && r.ordersFollowersLists() {
 		if version < r.newestList {
+			if isNewer && r.knowsOthersThan(list.Nodes) {
+				r.keepsOmitted() // This records that the fix for S58 acts, without which the list would drop a controller.
+			}
 			isNewer, isEqual = false, false
 		}
 		showsRemoval = r.newestList != 0 && version > r.newestList && r.knowsOthersThan(list.Nodes) &&

@@ -117,8 +117,8 @@ func (b *OpenBug) Parts() (parts []*OpenBug) {
 	return parts
 }
 
-// Covers reports whether a number stands for the bug with a name: it is that name, or the bug was split off it. So what a
-// user has said about S11 holds for S64 too, but not the other way round.
+// Covers reports whether a number stands for the bug with a name: it is that name, or the bug was split off it. So what
+// a user has said about S11 holds for S64 too, but not the other way round.
 func Covers(number, name string) bool {
 	return number == name || slices.ContainsFunc(OpenBugs().Bugs, func(b *OpenBug) bool {
 		return b.Name == name && slices.Contains(b.Formerly, number)
