@@ -10,6 +10,7 @@ import (
 
 	"gyre/checker"
 	"gyre/checker/verdict"
+	"gyre/internal/zitibase/facts"
 	"gyre/model"
 	"gyre/scenarios/plan"
 )
@@ -387,7 +388,11 @@ func (r *entryReader) validateHeader() error {
 	if a.Name != e.Algorithm {
 		return r.errorf(r.firstLine+algorithmLine, "algorithm: %s is a version (write its release, %s)", e.Algorithm, a.Name)
 	}
-	if version, _, ok := model.ForVersion(e.OpenZiti); ok && version.Release != a.Release {
+	runAs := e.OpenZiti
+	if e.Plan.IsUpToRevision6() {
+		runAs = facts.InRevision6(runAs)
+	}
+	if version, _, ok := model.ForVersion(runAs); ok && version.Release != a.Release {
 		return r.errorf(r.firstLine, "version: %s does not run %s (gyre run FILE -a VERSION tries another version)",
 			e.Algorithm, e.OpenZiti)
 	}

@@ -27,6 +27,7 @@ import (
 // Explain, Reproduces and Watch replay the run. A violated property, an exceeded limit and a failed assertion are
 // all outcomes. An error means that the options are invalid, or name a schedule that does not fit this run.
 func Run(p *plan.Plan, options Options) (*Outcome, error) {
+	options.Algorithm = inRevisionOf(p, options.Algorithm)
 	params := options.Algorithm.Release.Params()
 	if err := setParams(&params, model.SettingsOf(options.Algorithm.Version)); err != nil {
 		return nil, err
