@@ -30,8 +30,8 @@ func Blocks(text string) iter.Seq[Block] {
 	return func(yield func(Block) bool) {
 		for line := range strings.Lines(text) {
 			line, isComplete := strings.CutSuffix(line, "\n")
-			rest, last := cutLast(line, ' ')
-			place, size := cutLast(rest, ' ')
+			rest, last, _ := strings.CutLast(line, " ")
+			place, size, _ := strings.CutLast(rest, " ")
 			statements, sizeErr := strconv.Atoi(size)
 			count, countErr := strconv.ParseUint(last, 10, 64)
 			if isComplete && sizeErr == nil && countErr == nil && !yield(Block{place, statements, count}) {
@@ -43,12 +43,7 @@ func Blocks(text string) iter.Seq[Block] {
 
 // Span returns the file of b, and the line and column of its beginning and of its end.
 func (b Block) Span() (file string, from, to [2]int, err error) {
-	file, span := cutLast(b.Place, ':')
+	file, span, _ := strings.CutLast(b.Place, ":")
 	_, err = fmt.Sscanf(span, "%d.%d,%d.%d", &from[0], &from[1], &to[0], &to[1])
 	return file, from, to, err
-}
-
-func cutLast(text string, separator byte) (before, after string) {
-	i := strings.LastIndexByte(text, separator)
-	return text[:max(i, 0)], text[i+1:]
 }

@@ -3,7 +3,14 @@ package router
 import (
 	"gyre/model"
 	"gyre/model/hosting"
+	"gyre/model/internal/optional"
 	"gyre/sim"
+)
+
+var (
+	_ optional.OfflineQueuer  = env{}
+	_ optional.DeleteTracker  = env{}
+	_ optional.ControllerRing = env{}
 )
 
 // env is what the hosting registry sees of its router. It implements hosting.Env.

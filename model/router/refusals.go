@@ -2,6 +2,7 @@ package router
 
 import (
 	"gyre/model"
+	"gyre/model/internal/optional"
 	"gyre/sim"
 )
 
@@ -48,7 +49,7 @@ func (r *Router) countRefusal(ch *channel, reply *model.Msg) {
 // retryIfAvoided lets the reference retry soon if the router now avoids the controller of ch. Otherwise a backoff that
 // has grown long would add to the time that it took to notice.
 func (r *Router) retryIfAvoided(ch *channel) {
-	if reg, ok := r.registry.(interface{ RetrySoon() }); ok && ch.refusals.persistent && !r.cfg.UpToRevision4 {
+	if reg, ok := r.registry.(optional.Retrier); ok && ch.refusals.persistent && !r.cfg.UpToRevision4 {
 		reg.RetrySoon()
 	}
 }

@@ -9,6 +9,7 @@ import (
 	"gyre/model/gossip"
 	"gyre/model/hosting"
 	"gyre/model/hosting/releases"
+	"gyre/model/internal/optional"
 	"gyre/sim"
 )
 
@@ -295,7 +296,7 @@ func (r *Router) deliverChannelEvent(event model.Code, ctrl sim.NodeID) {
 
 // reportDisconnect tells the registry of the terminators of SDKs that the channel to ctrl was lost, if it listens.
 func (r *Router) reportDisconnect(ctrl sim.NodeID) {
-	if listener, ok := r.edge.registry.(interface{ Disconnected(ctrl sim.NodeID) }); ok {
+	if listener, ok := r.edge.registry.(optional.DisconnectListener); ok {
 		listener.Disconnected(ctrl)
 	}
 }

@@ -5,8 +5,11 @@ import (
 
 	"gyre/model"
 	"gyre/model/hosting/core"
+	"gyre/model/internal/optional"
 	"gyre/sim"
 )
+
+var _ optional.DisconnectListener = (*registry)(nil)
 
 // This file has the fixes for the open bugs, as far as they concern the terminators of SDKs. They are Gyre's, not
 // OpenZiti's, and do what their namesakes in package loop do.

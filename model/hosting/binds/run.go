@@ -5,6 +5,7 @@ import (
 
 	"gyre/model"
 	"gyre/model/hosting/core"
+	"gyre/model/internal/optional"
 	"gyre/sim"
 )
 
@@ -215,7 +216,7 @@ func (r *registry) sendCreateRequest(t *terminator) (sent bool) {
 		r.retryIn(t, core.CreateTimeout)
 	}
 	if r.has(fixResendLostCreates) {
-		channels, ok := r.env.(interface{ QueuesOffline(sim.NodeID) bool })
+		channels, ok := r.env.(optional.OfflineQueuer)
 		t.createSentTo, t.queuedOffline = ctrl, ok && channels.QueuesOffline(ctrl) && !t.wasLost
 		t.wasLost = false
 	}

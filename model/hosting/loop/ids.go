@@ -6,6 +6,7 @@ import (
 
 	"gyre/model"
 	"gyre/model/hosting/core"
+	"gyre/model/internal/optional"
 	"gyre/sim"
 )
 
@@ -57,7 +58,7 @@ func (r *registry) idFor(key core.Key) model.TermID {
 // mayReuse reports whether a new terminator may have the id of an earlier one. With the fixes for S06 and S36 it may
 // not if a delete of that id can still take effect.
 func (r *registry) mayReuse(id model.TermID) bool {
-	router, ok := r.env.(interface{ MayYetBeDeleted(model.TermID, bool) bool })
+	router, ok := r.env.(optional.DeleteTracker)
 	i, found := r.find(id)
 	return !ok || !router.MayYetBeDeleted(id, found && r.terms[i].state == model.Deleting)
 }

@@ -3,6 +3,7 @@ package loop
 import (
 	"gyre/model"
 	"gyre/model/hosting/core"
+	"gyre/model/internal/optional"
 	"gyre/sim"
 )
 
@@ -90,7 +91,7 @@ func (r *registry) sendCreateRequest(t *term) (sent bool) {
 	if ctrl == 0 {
 		return false
 	}
-	channels, ok := r.env.(interface{ QueuesOffline(sim.NodeID) bool })
+	channels, ok := r.env.(optional.OfflineQueuer)
 	t.createSentTo, t.queuedOffline = ctrl, ok && channels.QueuesOffline(ctrl) && !t.wasLost
 	t.wasLost = false
 	request := model.Msg{

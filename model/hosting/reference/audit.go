@@ -3,6 +3,7 @@ package reference
 import (
 	"gyre/model"
 	"gyre/model/hosting/core"
+	"gyre/model/internal/optional"
 	"gyre/sim"
 )
 
@@ -43,7 +44,7 @@ func (r *registry) controllerToAudit() sim.NodeID {
 
 // followerAfter returns whom to audit after ctrl, or 0 if the usual choice is good.
 func (r *registry) followerAfter(ctrl sim.NodeID) sim.NodeID {
-	env, ok := r.env.(interface{ ControllerAfter(sim.NodeID) sim.NodeID })
+	env, ok := r.env.(optional.ControllerRing)
 	if !ok || !r.rejectsStale || !r.reliable || r.env.LeaderConnected() || r.auditChecksum() == 0 {
 		return 0
 	}

@@ -3,8 +3,11 @@ package reference
 import (
 	"gyre/model"
 	"gyre/model/hosting/core"
+	"gyre/model/internal/optional"
 	"gyre/sim"
 )
+
+var _ optional.Retrier = (*registry)(nil)
 
 // Pauses before a request that failed is sent again: doubling from the first to the last, of which half is chance.
 const (

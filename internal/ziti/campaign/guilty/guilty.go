@@ -102,7 +102,7 @@ func isUnexpected(f *explanation.Failure) bool {
 // testDirs has the directories outside the model whose Go files decide whether a run has failed.
 var testDirs = []string{
 	"internal/ziti/trial", "internal/ziti/campaign/attribution", "internal/ziti/campaign/drill",
-	"internal/ziti/campaign/judge",
+	"internal/ziti/campaign/judge", "internal/ziti/campaign/repeats",
 }
 
 // roleOf takes all other files from the working tree, so that a base need not have the present probe.

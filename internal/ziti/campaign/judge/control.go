@@ -5,6 +5,7 @@ import (
 
 	"gyre/checker/verdict"
 	"gyre/internal/ziti/campaign/attribution"
+	"gyre/internal/ziti/campaign/repeats"
 	"gyre/model"
 	"gyre/model/hosting"
 	"gyre/scenarios/play"
@@ -20,14 +21,14 @@ const controlSeeds = 3
 // A control compares a run with those of the release's own registry.
 type control struct {
 	*Evidence
-	repeats *repeatCounter
-	unasked *repeatCounter // see countUnasked
-	runs    []controlRun   // with the seed of the run and the following ones, as far as they were needed
+	repeats *repeats.Counter
+	unasked *repeats.Counter // see countUnasked
+	runs    []controlRun     // with the seed of the run and the following ones, as far as they were needed
 }
 
 type controlRun struct {
 	Outcome *play.Outcome
-	repeats *repeatCounter
+	repeats *repeats.Counter
 }
 
 // hasSameRun reports whether the run is the same with the release's own registry. Only the newest release is an excuse.
@@ -59,12 +60,12 @@ func (c *control) attribute(properties []string) (all []attribution.Violation) {
 // run returns the run with the release's own registry and the n-th seed after that of the case.
 func (c *control) run(n int) controlRun {
 	for len(c.runs) <= n {
-		options, repeats := c.c.Options, newRepeatCounter()
+		options, counter := c.c.Options, repeats.NewCounter()
 		options.Registry, options.Checks, options.Seed = nil, nil, new(c.Outcome.Seed+sim.Seed(len(c.runs)))
-		options.Observers, options.NoDigest = []sim.Observer[model.Msg]{repeats}, false
+		options.Observers, options.NoDigest = []sim.Observer[model.Msg]{counter}, false
 		o, err := c.c.Run(c.Outcome.Plan, options)
 		sim.Assert(err == nil, "a scenario that has just run: %v", err)
-		c.runs = append(c.runs, controlRun{o, repeats})
+		c.runs = append(c.runs, controlRun{o, counter})
 	}
 	return c.runs[n]
 }
@@ -111,8 +112,8 @@ const (
 // or come just before a request that creates it again.
 func (c *control) controlEscapesDelete(property string) bool {
 	subject := c.Outcome.Report.Verdict(property).Subject
-	own, _ := c.repeats.operatorDeletes(subject)
-	_, harmful := c.run(0).repeats.operatorDeletes(subject)
+	own, _ := c.repeats.OperatorDeletes(subject)
+	_, harmful := c.run(0).repeats.OperatorDeletes(subject)
 	return harmful < own
 }
 
@@ -126,7 +127,7 @@ func (c *control) seesChangeOfIDs(property string, isShared bool) bool {
 		return false
 	}
 	id := c.Outcome.Report.Verdict(property).Subject.Term
-	return c.repeats.cameBesideOldRow[id] || isShared && c.repeats.wentAsOldRow[id]
+	return c.repeats.CameBesideOldRow(id) || isShared && c.repeats.WentAsOldRow(id)
 }
 
 // isBeyondRegistry reports whether a violation concerns only the controllers' duties: to answer correctly and to delete
@@ -141,35 +142,20 @@ func (c *control) isBeyondRegistry(property string) bool {
 		v := c.Outcome.Report.Verdict(leftOver)
 		if property == leftOver || property == "converges" && c.Outcome.Report.Verdict(property).Problem == v.Problem {
 			// The verdict names one row, and the fix for a controller may remove the registry's own orphans too.
-			return c.repeats.hasRowOfEarlierProcess(hosted{v.Subject.Router, v.Subject.Service}) &&
-				!c.repeats.hasOrphanOfPresentProcess()
+			return c.repeats.HasRowOfEarlierProcess(v.Subject) &&
+				!c.repeats.HasOrphanOfPresentProcess()
 		}
 	}
 	return false
 }
 
-// A closeWatcher tells a repeatCounter which terminators the router has closed.
-type closeWatcher struct {
-	hosting.Registry
-	counter *repeatCounter
-}
-
-func (w closeWatcher) Close(key hosting.Key) {
-	w.Entries(func(id model.TermID, k hosting.Key, _ model.State) {
-		if k == key {
-			w.counter.closed[id] = true
-		}
-	})
-	w.Registry.Close(key)
-}
-
 // countUnasked counts the excesses without the work that the router has asked for, as it does after an edit. No
 // message shows that, and the watcher hides the optional methods of a registry, so this takes a run of its own.
-func (c *control) countUnasked() *repeatCounter {
-	counter, o := newRepeatCounter(), c.c.Options
+func (c *control) countUnasked() *repeats.Counter {
+	counter, o := repeats.NewCounter(), c.c.Options
 	o.Observers, o.Checks, o.NoDigest = []sim.Observer[model.Msg]{counter}, nil, false
 	o.Registry = func(release model.Release, env hosting.Env) hosting.Registry {
-		return closeWatcher{c.c.Options.Registry(release, env), counter}
+		return counter.WatchCloses(c.c.Options.Registry(release, env))
 	}
 	if out, err := c.c.Run(c.Outcome.Plan, o); err != nil || out.Digest != c.Outcome.Digest {
 		return c.repeats
@@ -178,30 +164,30 @@ func (c *control) countUnasked() *repeatCounter {
 }
 
 // excess describes a kind of needless work if the registry does far more of it than the control, or else returns "".
-func (c *control) excess(kind excess) string {
-	e, usual := excesses[kind], 0
-	if c.repeats.most[kind] <= e.slack {
+func (c *control) excess(kind repeats.Excess) string {
+	e, usual := repeats.Excesses[kind], 0
+	if c.repeats.Most(kind) <= e.Slack {
 		return ""
 	}
 	if c.unasked == nil {
 		c.unasked = c.countUnasked()
 	}
-	count := c.unasked.most[kind]
-	isAlike := count <= e.slack || c.someControl(func(t controlRun) bool {
-		usual = max(usual, t.repeats.most[kind])
-		return count <= 3*usual+e.slack
+	count := c.unasked.Most(kind)
+	isAlike := count <= e.Slack || c.someControl(func(t controlRun) bool {
+		usual = max(usual, t.repeats.Most(kind))
+		return count <= 3*usual+e.Slack
 	})
 	if isAlike {
 		return ""
 	}
-	return fmt.Sprintf(e.text+"; with the registry of %s, at most %d", count, c.Outcome.Algorithm.Name, usual)
+	return fmt.Sprintf(e.Text+"; with the registry of %s, at most %d", count, c.Outcome.Algorithm.Name, usual)
 }
 
 // ExcessOf returns the class of a bucket if that is the class of an excess, and otherwise "".
 func ExcessOf(b verdict.Bucket) string {
-	for _, e := range excesses {
-		if e.class == b.Class {
-			return e.class
+	for _, e := range repeats.Excesses {
+		if e.Class == b.Class {
+			return e.Class
 		}
 	}
 	return ""

@@ -8,6 +8,7 @@ import (
 	"gyre/checker/verdict"
 	"gyre/internal/ziti/campaign/attribution"
 	"gyre/internal/ziti/campaign/excuse"
+	"gyre/internal/ziti/campaign/repeats"
 	"gyre/internal/ziti/study/doubt"
 	"gyre/internal/ziti/trial"
 	"gyre/scenarios/play"
@@ -113,9 +114,10 @@ func (p Policy) ruleOn(e *Evidence) *Decision {
 	for _, v := range e.causesOf(open) {
 		d.apply(afterAttribution(), v)
 	}
-	for kind, x := range excesses {
-		if e.control != nil && e.Outcome.Fault == nil && !p.ignores(x.property) {
-			d.addOwn(&ownExcess, verdict.Bucket{Property: x.property, Class: x.class}, e.control.excess(excess(kind)))
+	for kind, x := range repeats.Excesses {
+		if e.control != nil && e.Outcome.Fault == nil && !p.ignores(x.Property) {
+			text := e.control.excess(repeats.Excess(kind))
+			d.addOwn(&ownExcess, verdict.Bucket{Property: x.Property, Class: x.Class}, text)
 		}
 	}
 	for _, v := range e.Checks {

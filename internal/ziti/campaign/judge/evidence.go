@@ -10,6 +10,7 @@ import (
 	"gyre/internal/ziti/campaign/attribution"
 	"gyre/internal/ziti/campaign/drill"
 	"gyre/internal/ziti/campaign/excuse"
+	"gyre/internal/ziti/campaign/repeats"
 	"gyre/internal/ziti/study/doubt"
 	"gyre/internal/ziti/trial"
 	"gyre/internal/zitibase/steering"
@@ -102,7 +103,7 @@ func about(ctx context.Context, c Case, o *play.Outcome) *Evidence {
 func (e *Evidence) play(p *plan.Plan, options play.Options) (err error) {
 	options.Record = true
 	if options.Registry != nil {
-		e.control, options.NoDigest = &control{Evidence: e, repeats: newRepeatCounter()}, false
+		e.control, options.NoDigest = &control{Evidence: e, repeats: repeats.NewCounter()}, false
 		options.Observers = append(slices.Clip(options.Observers), e.control.repeats)
 	}
 	if e.Outcome, err = e.c.Run(p, options); err != nil {

@@ -1,16 +1,19 @@
-package judge
+// Package repeats counts the needless work of a hosting registry: the requests that it repeats, and the terminators
+// that it creates again.
+package repeats
 
 import (
 	"gyre/checker/verdict"
 	"gyre/model"
+	"gyre/model/hosting"
 	"gyre/sim"
 )
 
-// An excess is a way in which a registry can do needless work for one terminator, and stop before any property notices.
-type excess int
+// An Excess is a way in which a registry can do needless work for one terminator, and stop before any property notices.
+type Excess int
 
 const (
-	confirmedCreates excess = iota
+	confirmedCreates Excess = iota
 	confirmedDeletes
 	promptCreates
 	promptDeletes
@@ -18,12 +21,12 @@ const (
 	numExcesses
 )
 
-// excesses describes them. A registry has one if its count is more than three times that of the release's own registry
+// Excesses describes them. A registry has one if its count is more than three times that of the release's own registry
 // in the same scenario, plus the slack.
-var excesses = [numExcesses]struct {
-	property, class string
-	text            string // takes the count
-	slack           int
+var Excesses = [numExcesses]struct {
+	Property, Class string
+	Text            string // takes the count
+	Slack           int
 }{
 	confirmedCreates: {"no-storm", "repeats-confirmed-creates", "%d creates of one terminator were confirmed", 20},
 	confirmedDeletes: {"no-storm", "repeats-confirmed-deletes", "%d deletes of one terminator were confirmed", 20},
@@ -35,8 +38,8 @@ var excesses = [numExcesses]struct {
 // pause is the least time after a request or its answer from which a repetition is not prompt.
 const pause = 500 * sim.Millisecond
 
-// A repeatCounter is an observer that counts each excess for each terminator of a hosting registry.
-type repeatCounter struct {
+// A Counter is an observer that counts each excess for each terminator of a hosting registry.
+type Counter struct {
 	most [numExcesses]int // over all terminators
 
 	requests map[request]*history
@@ -44,13 +47,13 @@ type repeatCounter struct {
 	deletes  map[place]int
 	changes  map[hosted]int // how often the router has learned of a change of the service
 
-	closed            map[model.TermID]bool        // by the router, and not requested since; only with a closeWatcher
+	closed            map[model.TermID]bool        // by the router, and not requested since; only with WatchCloses
 	states            map[model.TermID]model.State // in the registry
 	deletesByOperator map[deletion]model.State     // with the terminator's state at the commit
 	hasRow            map[model.TermID]bool        // the log has its create, and no delete
-	cameBesideOldRow  map[model.TermID]bool        // its row came while one of an earlier process had its place
-	wentAsOldRow      map[model.TermID]bool        // its row went after its router had restarted
-	lives             map[sim.NodeID]uint32        // how often each host has started
+	cameBesideOldRow  map[model.TermID]bool
+	wentAsOldRow      map[model.TermID]bool
+	lives             map[sim.NodeID]uint32 // how often each host has started
 }
 
 type hosted struct {
@@ -87,8 +90,9 @@ type history struct {
 	confirmed, prompt int
 }
 
-func newRepeatCounter() *repeatCounter {
-	return &repeatCounter{
+// NewCounter returns a counter that has seen nothing.
+func NewCounter() *Counter {
+	return &Counter{
 		requests: map[request]*history{}, places: map[model.TermID]creation{}, deletes: map[place]int{},
 		changes: map[hosted]int{}, closed: map[model.TermID]bool{}, deletesByOperator: map[deletion]model.State{},
 		lives: map[sim.NodeID]uint32{}, hasRow: map[model.TermID]bool{}, states: map[model.TermID]model.State{},
@@ -96,14 +100,40 @@ func newRepeatCounter() *repeatCounter {
 	}
 }
 
+// Most returns the highest count of an excess for any terminator.
+func (c *Counter) Most(kind Excess) int { return c.most[kind] }
+
+// CameBesideOldRow reports whether a terminator's row came while one of an earlier process had its place.
+func (c *Counter) CameBesideOldRow(id model.TermID) bool { return c.cameBesideOldRow[id] }
+
+// WentAsOldRow reports whether a terminator's row went after its router had restarted.
+func (c *Counter) WentAsOldRow(id model.TermID) bool { return c.wentAsOldRow[id] }
+
+// WatchCloses returns a registry that works like r, and tells the counter which terminators the router has closed.
+func (c *Counter) WatchCloses(r hosting.Registry) hosting.Registry { return closeWatcher{r, c} }
+
+type closeWatcher struct {
+	hosting.Registry
+	counter *Counter
+}
+
+func (w closeWatcher) Close(key hosting.Key) {
+	w.Entries(func(id model.TermID, k hosting.Key, _ model.State) {
+		if k == key {
+			w.counter.closed[id] = true
+		}
+	})
+	w.Registry.Close(key)
+}
+
 // Restart implements play.Restarter.
-func (c *repeatCounter) Restart() { *c = *newRepeatCounter() }
+func (c *Counter) Restart() { *c = *NewCounter() }
 
 // Event implements sim.Observer.
-func (*repeatCounter) Event(sim.Time, sim.Outside) {}
+func (*Counter) Event(sim.Time, sim.Outside) {}
 
 // Input implements sim.Observer.
-func (c *repeatCounter) Input(s sim.Stamp, in *sim.Input[model.Msg]) {
+func (c *Counter) Input(s sim.Stamp, in *sim.Input[model.Msg]) {
 	m := &in.Msg
 	if in.Kind == sim.Boot {
 		c.lives[s.Node] = in.Life
@@ -126,7 +156,7 @@ func (c *repeatCounter) Input(s sim.Stamp, in *sim.Input[model.Msg]) {
 }
 
 // Effect implements sim.Observer.
-func (c *repeatCounter) Effect(s sim.Stamp, e *sim.Effect[model.Msg]) {
+func (c *Counter) Effect(s sim.Stamp, e *sim.Effect[model.Msg]) {
 	m := &e.Msg
 	if e.Kind == sim.Note && m.Kind == model.NoteDesired {
 		c.changes[hosted{s.Node, m.Service}]++
@@ -167,7 +197,7 @@ func (c *repeatCounter) Effect(s sim.Stamp, e *sim.Effect[model.Msg]) {
 
 // noteCreate starts the counts of an id again if its service has changed or the router has closed it, since a registry
 // may use the same id each time that it hosts a service.
-func (c *repeatCounter) noteCreate(id model.TermID, p place) {
+func (c *Counter) noteCreate(id model.TermID, p place) {
 	if last, ok := c.places[id]; ok && (last.changes != c.changes[p.hosted] || c.closed[id]) {
 		delete(c.closed, id)
 		delete(c.requests, request{id, false})
@@ -178,7 +208,7 @@ func (c *repeatCounter) noteCreate(id model.TermID, p place) {
 
 // noteDelete counts the first delete after each create of a place, whose terminators may have different ids. A delete
 // that follows a change of the service is a reaction to that, and does not count.
-func (c *repeatCounter) noteDelete(id model.TermID) {
+func (c *Counter) noteDelete(id model.TermID) {
 	last, ok := c.places[id]
 	wasClosed := c.closed[id]
 	delete(c.closed, id)
@@ -195,14 +225,14 @@ func (c *repeatCounter) noteDelete(id model.TermID) {
 }
 
 // noteApplied records the rows that a log entry creates or deletes.
-func (c *repeatCounter) noteApplied(m *model.Msg) {
+func (c *Counter) noteApplied(m *model.Msg) {
 	e, _ := m.Body.(*model.Entry)
 	if e == nil {
 		return
 	}
 	if _, isKnown := c.hasRow[e.Term]; !isKnown { // Each controller applies the create, some of them late.
 		p, ok := c.places[e.Term]
-		c.cameBesideOldRow[e.Term] = ok && c.lives[p.router] > 1 && !c.isOld(p) && c.hasRowOfEarlierProcess(p.hosted)
+		c.cameBesideOldRow[e.Term] = ok && c.lives[p.router] > 1 && !c.isOld(p) && c.HasRowOfEarlierProcess(p.hosted)
 		c.hasRow[e.Term] = true
 	}
 	if e.Verb != model.DeleteTerms {
@@ -220,10 +250,11 @@ func (c *repeatCounter) noteApplied(m *model.Msg) {
 }
 
 // isOld reports whether the router has restarted since a create request.
-func (c *repeatCounter) isOld(request creation) bool { return request.life < c.lives[request.router] }
+func (c *Counter) isOld(request creation) bool { return request.life < c.lives[request.router] }
 
-// hasRowOfEarlierProcess reports whether a row remains whose router has restarted since it last asked for it.
-func (c *repeatCounter) hasRowOfEarlierProcess(h hosted) bool {
+// HasRowOfEarlierProcess reports whether a row remains whose router has restarted since it last asked for it.
+func (c *Counter) HasRowOfEarlierProcess(s verdict.Subject) bool {
+	h := hosted{s.Router, s.Service}
 	for id, last := range c.places {
 		if last.hosted == h && c.hasRow[id] && c.isOld(last) {
 			return true
@@ -232,9 +263,9 @@ func (c *repeatCounter) hasRowOfEarlierProcess(h hosted) bool {
 	return false
 }
 
-// hasOrphanOfPresentProcess reports whether a row remains that the present process of its router has asked for, and no
+// HasOrphanOfPresentProcess reports whether a row remains that the present process of its router has asked for, and no
 // longer hosts.
-func (c *repeatCounter) hasOrphanOfPresentProcess() bool {
+func (c *Counter) HasOrphanOfPresentProcess() bool {
 	for id, last := range c.places {
 		state, ok := c.states[id]
 		if c.hasRow[id] && !c.isOld(last) && ok && (state == model.Deleting || state == model.Absent) {
@@ -244,9 +275,9 @@ func (c *repeatCounter) hasOrphanOfPresentProcess() bool {
 	return false
 }
 
-// operatorDeletes returns how often the operator has deleted a row of a subject's service, on its router if it names
+// OperatorDeletes returns how often the operator has deleted a row of a subject's service, on its router if it names
 // one, and how often the registry had that row as established, so that it had no request under way for it.
-func (c *repeatCounter) operatorDeletes(s verdict.Subject) (all, established int) {
+func (c *Counter) OperatorDeletes(s verdict.Subject) (all, established int) {
 	for d, state := range c.deletesByOperator {
 		if p, ok := c.places[d.term]; ok && p.service == s.Service && (s.Router == 0 || p.router == s.Router) {
 			all++
@@ -258,7 +289,7 @@ func (c *repeatCounter) operatorDeletes(s verdict.Subject) (all, established int
 	return all, established
 }
 
-func (c *repeatCounter) count(kind excess, n *int) {
+func (c *Counter) count(kind Excess, n *int) {
 	*n++
 	c.most[kind] = max(c.most[kind], *n)
 }

@@ -1,4 +1,4 @@
-package judge
+package repeats
 
 import (
 	"testing"
@@ -9,8 +9,8 @@ import (
 )
 
 // countedRow returns a counter that has seen router 4 create a row for service 1, and a function that shows it a note.
-func countedRow() (c *repeatCounter, id model.TermID, note func(model.Msg)) {
-	c, id = newRepeatCounter(), model.NewTermID(4, 1, 1)
+func countedRow() (c *Counter, id model.TermID, note func(model.Msg)) {
+	c, id = NewCounter(), model.NewTermID(4, 1, 1)
 	router := sim.Stamp{Node: 4}
 	note = func(m model.Msg) { c.Effect(router, &sim.Effect[model.Msg]{Kind: sim.Note, Msg: m}) }
 	c.Input(router, &sim.Input[model.Msg]{Kind: sim.Boot, Life: 1})
@@ -22,15 +22,15 @@ func countedRow() (c *repeatCounter, id model.TermID, note func(model.Msg)) {
 func TestOrphanBelongsToTheRegistryUntilItsRouterRestarts(t *testing.T) {
 	c, id, note := countedRow()
 	note(model.Msg{Kind: model.NoteState, Term: id, State: model.Established})
-	if c.hasOrphanOfPresentProcess() {
+	if c.HasOrphanOfPresentProcess() {
 		t.Error("a hosted row is an orphan")
 	}
 	note(model.Msg{Kind: model.NoteState, Term: id, State: model.Absent})
-	if !c.hasOrphanOfPresentProcess() {
+	if !c.HasOrphanOfPresentProcess() {
 		t.Error("a row that the registry has dropped is no orphan")
 	}
 	c.Input(sim.Stamp{Node: 4}, &sim.Input[model.Msg]{Kind: sim.Boot, Life: 2})
-	if c.hasOrphanOfPresentProcess() {
+	if c.HasOrphanOfPresentProcess() {
 		t.Error("the row still belongs to the registry after a restart")
 	}
 }
@@ -42,7 +42,7 @@ func TestOperatorsDeleteReachesOnlyItsTerminator(t *testing.T) {
 	for subject, want := range map[verdict.Subject]int{
 		{Router: 4, Service: 1}: 1, {Service: 1}: 1, {Router: 5, Service: 1}: 0, {Router: 4, Service: 2}: 0,
 	} {
-		if got, _ := c.operatorDeletes(subject); got != want {
+		if got, _ := c.OperatorDeletes(subject); got != want {
 			t.Errorf("%+v: %d deletes, want %d", subject, got, want)
 		}
 	}
@@ -56,7 +56,7 @@ func TestOperatorsDeleteCountsWithTheStateAtItsCommit(t *testing.T) {
 		note(model.Msg{Kind: model.NoteApplied, Body: entry})
 		note(model.Msg{Kind: model.NoteState, Term: id, State: model.Deleting})
 		note(model.Msg{Kind: model.NoteApplied, Body: entry}) // by a follower
-		if _, got := c.operatorDeletes(verdict.Subject{Service: 1}); got != want {
+		if _, got := c.OperatorDeletes(verdict.Subject{Service: 1}); got != want {
 			t.Errorf("%v: %d deletes of an established row, want %d", state, got, want)
 		}
 	}
