@@ -282,8 +282,8 @@ func (c *Config) Has(id string) bool {
 	})
 }
 
-// SetAlgorithm gives the node the switches on, and all in which the algorithm differs from its release without a switch:
-// its Fixes, the absence of its version's SurplusBugs, and that version's way of crediting costs.
+// SetAlgorithm gives the node the switches on, and all in which the algorithm differs from its release without a
+// switch: its Fixes, the absence of its version's SurplusBugs, and that version's way of crediting costs.
 func (c *Config) SetAlgorithm(a Algorithm, on Switches) {
 	version := a.Version
 	if c.UpToRevision6 {

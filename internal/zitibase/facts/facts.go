@@ -188,8 +188,8 @@ func (f *Fact) fixedBy(version string) bool {
 	return slices.ContainsFunc(f.Fixed, func(fixed string) bool { return !Older(version, fixed) })
 }
 
-// HasFix reports whether a version contains the fix. One that has never had the bug, because it is older than the bug in
-// its release line, does not.
+// HasFix reports whether a version contains the fix. One that has never had the bug, because it is older than the bug
+// in its release line, does not.
 func (f *Fact) HasFix(version string) bool {
 	if f.Open || len(f.Fixed) == 0 || Numbers(version) == nil || f.Has(version) {
 		return false

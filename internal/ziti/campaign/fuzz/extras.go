@@ -13,9 +13,9 @@ import (
 	"gyre/sim"
 )
 
-// A search of a release with fixes or of ziti-fixed that is limited by time does more with each seed than run its scenario.
-// It also runs fresh drills, bursts and other small scenarios, which find other bugs, and most mistakes sooner. These
-// never change what the seed's own scenario is, nor the rates that are compared with the baseline.
+// A search of a release with fixes or of ziti-fixed that is limited by time does more with each seed than run its
+// scenario. It also runs fresh drills, bursts and other small scenarios, which find other bugs, and most mistakes
+// sooner. These never change what the seed's own scenario is, nor the rates that are compared with the baseline.
 
 const (
 	drillsPerSeed  = 4 // and a failover drill and a paired one

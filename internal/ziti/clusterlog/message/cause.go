@@ -21,8 +21,8 @@ type Cause struct {
 	// and only if the message has no other, is stated as a fact.
 	Certain bool
 
-	// Facts are the bugs behind the cause, in internal/zitibase/facts. The cause needs one of them in each program that they
-	// name, so a log can rule it out by its date or its versions.
+	// Facts are the bugs behind the cause, in internal/zitibase/facts. The cause needs one of them in each program that
+	// they name, so a log can rule it out by its date or its versions.
 	Facts   []string
 	In      Program // for bugs of OpenZiti itself: whether the controller or the router must have them
 	Partial bool    // Facts are only some of the ways in which it comes about, so they rule nothing out

@@ -1,6 +1,6 @@
 // Package catalogue describes and demonstrates OpenZiti's bugs: those of its history, which model.Catalogue lists, and
-// the recent ones in open.yaml. It runs the scenario of each bug twice: with an algorithm that has the bug, and with one
-// that does not.
+// the recent ones in open.yaml. It runs the scenario of each bug twice: with an algorithm that has the bug, and with
+// one that does not.
 package catalogue
 
 import (

@@ -51,7 +51,8 @@ func (s *rowSearch) findBackports(originals []string, column string) error {
 	return nil
 }
 
-// issueSuffix matches the parts of a title that differ in a backport: its issue, its pull request, and the word backport.
+// issueSuffix matches the parts of a title that differ in a backport: its issue, its pull request, and the word
+// backport.
 var issueSuffix = regexp.MustCompile(`(?i)[.,]?\s*((fix(es)?|for)\s+\S*#\d+|\(#\d+\)|\[?backport\S*)`)
 
 func titleOf(message string) string {

@@ -85,7 +85,8 @@ func (c Clone) Read(commits []string) (*Repository, error) {
 	return r, nil
 }
 
-// retracted returns the tags that are retracted in the go.mod of the highest stable version, where the go command looks.
+// retracted returns the tags that are retracted in the go.mod of the highest stable version, where the go command
+// looks.
 func (c Clone) retracted(r *Repository) (tags []string, err error) {
 	highest := r.newestVersions().Stable
 	if highest == "" {
