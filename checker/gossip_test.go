@@ -5,8 +5,8 @@ import (
 
 	"gyre/checker"
 	. "gyre/checker/verdict"
+	"gyre/internal/zitibase/gossip"
 	"gyre/model"
-	"gyre/model/gossip"
 	"gyre/sim"
 )
 

@@ -18,7 +18,8 @@ func GossipAlgorithm() Algorithm {
 		Source: "branch gossip-links, 162150a4e: controller/gossip, router/gossip.go, and the sketch " +
 			"doc/design/gossip-terminators.md",
 		Belief: "what works for links works for terminators",
-		Known:  "Records of deleted terminators never expire, and can override live ones (model/gossip/README.md).",
+		Known: "Records of deleted terminators never expire, and can override live ones " +
+			"(internal/zitibase/gossip/README.md).",
 	}
 }
 

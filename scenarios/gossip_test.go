@@ -17,7 +17,7 @@ import (
 	"gyre/sim"
 )
 
-// recommendedSettings are the settings that model/gossip/README.md recommends.
+// recommendedSettings are the settings that internal/zitibase/gossip/README.md recommends.
 const recommendedSettings = "mends=all unknown=keep allowed=read cost=log old-rows=migration "
 
 func gossipPlan(t *testing.T, name string) *plan.Plan {

@@ -3,8 +3,8 @@ package controller
 import (
 	"slices"
 
+	"gyre/internal/zitibase/gossip"
 	"gyre/model"
-	"gyre/model/gossip"
 	"gyre/model/raftlog"
 	"gyre/sim"
 )

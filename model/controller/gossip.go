@@ -4,8 +4,8 @@ import (
 	"fmt"
 	"slices"
 
+	"gyre/internal/zitibase/gossip"
 	"gyre/model"
-	"gyre/model/gossip"
 	"gyre/sim"
 )
 

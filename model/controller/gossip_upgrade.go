@@ -3,8 +3,8 @@ package controller
 import (
 	"math"
 
+	"gyre/internal/zitibase/gossip"
 	"gyre/model"
-	"gyre/model/gossip"
 )
 
 // This file has what a controller of ziti-gossip does about old routers and old rows (the settings "upgrade" and

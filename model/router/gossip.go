@@ -3,8 +3,8 @@ package router
 import (
 	"slices"
 
+	"gyre/internal/zitibase/gossip"
 	"gyre/model"
-	"gyre/model/gossip"
 	"gyre/model/hosting"
 	"gyre/sim"
 )

@@ -5,8 +5,8 @@ import (
 	"strconv"
 
 	"gyre/internal/zitibase/attr"
+	"gyre/internal/zitibase/gossip"
 	"gyre/model"
-	"gyre/model/gossip"
 	"gyre/model/hosting"
 	"gyre/model/hosting/releases"
 	"gyre/model/internal/optional"

@@ -6,8 +6,8 @@ import (
 	"slices"
 
 	"gyre/checker"
+	"gyre/internal/zitibase/gossip"
 	"gyre/model"
-	"gyre/model/gossip"
 	"gyre/scenarios/plan"
 	"gyre/sim"
 )

@@ -4,8 +4,8 @@ import (
 	"strings"
 
 	"gyre/checker/internal/phrase"
+	"gyre/internal/zitibase/gossip"
 	"gyre/model"
-	"gyre/model/gossip"
 	"gyre/model/raftlog"
 	"gyre/sim"
 )

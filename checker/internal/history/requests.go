@@ -4,8 +4,8 @@ import (
 	"iter"
 	"slices"
 
+	"gyre/internal/zitibase/gossip"
 	"gyre/model"
-	"gyre/model/gossip"
 	"gyre/sim"
 )
 

@@ -80,7 +80,7 @@ package liveness
 import (
 	"gyre/checker/internal/clock"
 	"gyre/checker/internal/history"
-	"gyre/model/gossip"
+	"gyre/internal/zitibase/gossip"
 )
 
 // An Obligation is a row of the table.

@@ -7,7 +7,7 @@ import (
 	"gyre/checker/internal/phrase"
 	"gyre/checker/internal/property"
 	"gyre/checker/verdict"
-	"gyre/model/gossip"
+	"gyre/internal/zitibase/gossip"
 	"gyre/sim"
 )
 

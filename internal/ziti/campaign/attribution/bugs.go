@@ -85,7 +85,7 @@ var suspects = []suspect{
 	{51, missing, "a router deletes the terminator of a silent program, and does not tell it"},
 	{52, storm, "a router keeps sending its writes to a controller that is cut off from the leader"},
 	{54, missing, "a controller that has not seen a new permission keeps refusing it"},
-	{58, missing, "a follower's old list of members makes a router drop the leader"},
+	{58, missing + " no-storm no-stuck", "a follower's old list of members makes a router drop the leader"},
 	{59, missing, "a router never dials a standalone controller again after it has closed a silent channel"},
 	{60, missing, "a leader that has started from a snapshot sends an old list of members"},
 	{80, missing + " " + leftOver, "a router that cannot reach the leader keeps a controller that has been removed"},

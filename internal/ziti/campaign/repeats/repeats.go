@@ -232,7 +232,7 @@ func (c *Counter) noteApplied(m *model.Msg) {
 	}
 	if _, isKnown := c.hasRow[e.Term]; !isKnown { // Each controller applies the create, some of them late.
 		p, ok := c.places[e.Term]
-		c.cameBesideOldRow[e.Term] = ok && c.lives[p.router] > 1 && !c.isOld(p) && c.HasRowOfEarlierProcess(p.hosted)
+		c.cameBesideOldRow[e.Term] = ok && c.lives[p.router] > 1 && !c.isOld(p) && c.hasOldRow(p.hosted)
 		c.hasRow[e.Term] = true
 	}
 	if e.Verb != model.DeleteTerms {
@@ -254,7 +254,10 @@ func (c *Counter) isOld(request creation) bool { return request.life < c.lives[r
 
 // HasRowOfEarlierProcess reports whether a row remains whose router has restarted since it last asked for it.
 func (c *Counter) HasRowOfEarlierProcess(s verdict.Subject) bool {
-	h := hosted{s.Router, s.Service}
+	return c.hasOldRow(hosted{s.Router, s.Service})
+}
+
+func (c *Counter) hasOldRow(h hosted) bool {
 	for id, last := range c.places {
 		if last.hosted == h && c.hasRow[id] && c.isOld(last) {
 			return true

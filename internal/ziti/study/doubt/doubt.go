@@ -157,6 +157,7 @@ func whyTooNewForRevision(p *plan.Plan, version string) string {
 	if fixesOf(version) == fixesOf(facts.InRevision6(version)) {
 		return ""
 	}
-	return fmt.Sprintf("revision %d of the model lacks the latest fixes of %s (in a scenario, remove the line \"model %[1]d\")",
+	return fmt.Sprintf("revision %d of the model lacks the latest fixes of %s "+
+		"(in a scenario, remove the line \"model %[1]d\")",
 		p.Revision, version)
 }

@@ -124,7 +124,8 @@ func subtract(from, other []string) (rest []string) {
 		counts[line]++
 	}
 	for _, line := range from {
-		if counts[line]--; counts[line] < 0 {
+		counts[line]--
+		if counts[line] < 0 {
 			rest = append(rest, line)
 		}
 	}
