@@ -81,7 +81,7 @@ func suspectFixes() []SwitchInfo {
 		fix(42, "a create of a terminator that exists goes through the log, also at the leader"),
 		fix(43, "a follower validates all terminators of its routers, and not only those that it has created"),
 		fix(44, "a program that has lost its permission keeps asking the controller, and hosts again once it may"),
-		fix(45, "the leader drops a forwarded write that has waited for longer than its follower does"),
+		fix(45, "controllers drop a forwarded write for which the follower or the router no longer waits"),
 		fix(46, "only a leader's list of members sets the index that a router compares with"),
 		fix(47, "a controller that has been removed, or has neither a leader nor a router, sends programs to another"),
 		fix(48, "a router ends the legacy sessions of a removed controller, and their programs log in at another"),

@@ -199,6 +199,10 @@ func (c *controller) forwardToLeader(op *writeOp, leader sim.NodeID) {
 		c.complete(op, c.leaderUnreachableCode(&op.requester), noIndex)
 		return
 	}
+	if op.stage == stagePeer && c.hasLostRouter(op) && c.applies(fixDropExpiredForwards) {
+		c.complete(op, c.leaderUnreachableCode(&op.requester), noIndex)
+		return
+	}
 	op.peer = leader
 	if !leaderPeer.connected() {
 		op.stage = stagePeer
@@ -212,6 +216,16 @@ func (c *controller) forwardToLeader(op *writeOp, leader sim.NodeID) {
 	}
 	op.stage, op.conn = stageReply, leaderPeer.conn
 	c.setDeadline(op, c.params.ForwardTimeout)
+}
+
+// hasLostRouter reports whether the connection over which a router has asked for a create is gone. The router has then
+// turned to another controller, and may have removed the terminator since.
+func (c *controller) hasLostRouter(op *writeOp) bool {
+	if op.requester.purpose != forCreate {
+		return false
+	}
+	ch := c.channel(op.requester.msg.Router)
+	return ch != nil && (ch.conn == 0 || ch.connectedAt > op.submittedAt)
 }
 
 // handleForwardReply handles the leader's reply to a forwarded write. On success the operation still has to wait

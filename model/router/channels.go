@@ -295,9 +295,12 @@ func (r *Router) send(ctrl sim.NodeID, m model.Msg) model.Code {
 }
 
 // sendDeadline returns until when the sender of a message waits. Removes and updates are requests with a timeout,
-// and so were creates until ziti-1.1.8.
+// and so were creates until ziti-1.1.8. A removal that says which creates were confirmed has none (TrySend in
+// removeTerminatorsV2, router/xgress_edge/hosted.go).
 func (r *Router) sendDeadline(m *model.Msg) sim.Time {
-	hasTimeout := m.Kind == model.RemoveRequest || m.Kind == model.UpdateRequest
+	list, _ := m.Body.(*model.TermList)
+	isAsync := list != nil && list.Made != nil && r.cfg.Release != model.ZitiNext
+	hasTimeout := m.Kind == model.RemoveRequest && !isAsync || m.Kind == model.UpdateRequest
 	if hasTimeout || m.Kind == model.CreateRequest && !r.profile.triesCreates {
 		return r.now.Add(r.params.RequestTimeout)
 	}

@@ -228,6 +228,8 @@ func (c *Cluster) reportFailedCall(code model.Code) {
 		why = "service has no online terminators"
 	case model.NotFound:
 		why = "service has no terminators"
+	case model.Unusable:
+		why = "unusable terminator"
 	}
 	c.Timeline.SkipPartOf(nil, "call", why)
 	c.FailedCalls = append(c.FailedCalls, c.Timeline.Skipped[len(c.Timeline.Skipped)-1])

@@ -9,6 +9,7 @@ import (
 	"sync"
 
 	"gyre/internal/ziti/campaign/corpus"
+	"gyre/internal/ziti/campaign/drill"
 	"gyre/model"
 	"gyre/scenarios"
 	"gyre/scenarios/generate"
@@ -66,7 +67,7 @@ func Scenarios(saved []corpus.File) (all []Scenario, err error) {
 		}
 		for _, name := range upgradesFrom {
 			from, _ := model.LookupAlgorithm(name)
-			add(NewScenario(f.Name+"-from-"+name, UpgradingTo(StartingWith(p, from), model.Newest())))
+			add(NewScenario(f.Name+"-from-"+name, drill.UpgradingTo(StartingWith(p, from), model.Newest().Release)))
 		}
 	}
 	for _, f := range saved {
@@ -90,16 +91,6 @@ var upgradesFrom = []string{"ziti-1.1.8", "ziti-1.4.0", "ziti-1.8.0", "ziti-2.1.
 func StartingWith(p *plan.Plan, release model.Algorithm) *plan.Plan {
 	p = p.Clone()
 	p.Versions = []plan.Version{{Nodes: []string{plan.GroupControllers, plan.GroupRouters}, Release: release.Name}}
-	return p
-}
-
-// UpgradingTo changes p so that each of its upgrades leads to the given release, and returns it.
-func UpgradingTo(p *plan.Plan, release model.Algorithm) *plan.Plan {
-	for i := range p.Steps {
-		if p.Steps[i].Verb == "upgrade" {
-			p.Steps[i].Word = release.Name
-		}
-	}
 	return p
 }
 

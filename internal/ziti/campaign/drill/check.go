@@ -45,7 +45,7 @@ var LimitNames = []string{
 // lasting are the properties that no mere delay violates.
 var lasting = []string{"converges", "no-missing", "no-orphan", "no-duplicate", "no-stuck", "agree"}
 
-// Run runs the drill once with an algorithm, which is ziti-2.1.0 or a variant of it, and returns its first failure or
+// Run runs the drill once with an algorithm, whose release has fixes, and returns its first failure or
 // nil. Package judge decides whether that failure counts.
 func (d *Drill) Run(a model.Algorithm, run trial.RunFunc) (*Observed, error) {
 	o, w, err := d.observe(run, a, d.Plan, d.Plan.Seed)
@@ -78,7 +78,7 @@ func (d *Drill) observe(
 ) (*play.Outcome, *watch, error) {
 	w := &watch{}
 	w.Restart()
-	o, err := run(p, play.Options{
+	o, err := run(UpgradingTo(p, a.Release), play.Options{
 		Algorithm: a, Seed: &seed, Observers: []sim.Observer[model.Msg]{w}, Events: MaxEvents + d.eventsOfRedials(a, p),
 		NoDigest: true, Lean: true, Hush: true, // shortcuts that make the run faster
 	})

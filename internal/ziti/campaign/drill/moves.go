@@ -78,14 +78,14 @@ const (
 
 // Groups of documented bugs.
 const (
-	lostCreates = "S01 S09 S14 S15 S19 S27 S30 S33 S34 S37 S38 S39 " // a request waits for the scan
+	lostCreates = "S01 S09 S14 S15 S19 S27 S30 S33 S34 S37 S38 S39 S67 S68 " // a request waits for the scan
 	staleReads  = "S04 S12 S32 S35 S42 "
 	leftOvers   = "S05 S06 S43 "
 	rebinds     = "S40 S41 "
 	lateAllow   = " S33"
 
 	// onlyDelay are the bugs whose effect ends by itself.
-	onlyDelay = "S01 S09 S14 S15 S19 S27 S30 S33 S34 S38 S39 S49"
+	onlyDelay = "S01 S09 S14 S15 S19 S27 S30 S33 S34 S38 S39 S49 S67 S68"
 
 	ofLeader = lostCreates + staleReads + rebinds
 	ofLink   = lostCreates + rebinds
@@ -113,7 +113,7 @@ var faults = []move{
 	},
 	{steps: "transfer", needs: peers, provokes: "S09"},
 	{steps: "lag {ctl} by={delay} for={span}", recovery: election, provokes: ofLeader},
-	{steps: "read-only on for={span}", recovery: 3 * scan, deletes: ofPrograms, provokes: "S09 S11 S34 S41"},
+	{steps: "read-only on for={span}", recovery: 3 * scan, deletes: ofPrograms, provokes: "S09 S11 S34 S41 S69"},
 	{steps: "join {spare}; wait 20s; transfer {spare}", needs: peers | spare, recovery: election, provokes: ofLeader},
 
 	{steps: "break {rtr}<->{ctl}", recovery: reestablish, provokes: ofLink},

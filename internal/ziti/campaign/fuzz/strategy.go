@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"gyre/internal/ziti/campaign/baseline"
+	"gyre/internal/ziti/campaign/drill"
 	"gyre/internal/zitibase/steering"
 	"gyre/internal/zitibase/survey"
 	"gyre/model"
@@ -155,7 +156,7 @@ func (c *Config) fromScratch(seed sim.Seed, config generate.Config) *plan.Plan {
 
 // generated returns the scenario of a seed, with upgrades that lead to the campaign's release.
 func (c *Config) generated(seed sim.Seed, config generate.Config) *plan.Plan {
-	return baseline.UpgradingTo(generate.Plan(seed, config), c.release())
+	return drill.UpgradingTo(generate.Plan(seed, config), c.release().Release)
 }
 
 // generatorConfig returns the options of the scenario generator. They allow SDKs and upgrades only if the campaign

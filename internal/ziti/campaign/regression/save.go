@@ -104,7 +104,8 @@ func (m *Maker) OfDrill(d *drill.Drill, found string) (*corpusfile.Entry, error)
 	if small.Seed == 0 {
 		found += shrunk(d.Plan, small.Plan)
 	}
-	return m.entry(small.Plan, first.Sign, ofDrill+" "+small.Limits(), drill.MaxEvents, found)
+	p := drill.UpgradingTo(small.Plan, m.Algorithm.Release)
+	return m.entry(p, first.Sign, ofDrill+" "+small.Limits(), drill.MaxEvents, found)
 }
 
 // Shrink returns a smaller test in place of e, which has limits and fails. It returns nil if e is no drill.

@@ -11,6 +11,7 @@ import (
 	"gyre/internal/ziti/campaign/attribution"
 	"gyre/internal/ziti/campaign/baseline"
 	"gyre/internal/ziti/campaign/corpus"
+	"gyre/internal/ziti/campaign/drill"
 	"gyre/internal/ziti/campaign/explanation"
 	"gyre/internal/ziti/campaign/judge"
 	"gyre/internal/ziti/campaign/regression"
@@ -48,7 +49,7 @@ func (t Tester[C]) Replay(r *File, c C) (result campaign.Result[C]) {
 	if successor := Successor(r.Entry); err == nil && r.Failure == nil && successor != "" {
 		newer := new(*r)
 		newer.Entry = new(*r.Entry)
-		newer.Entry.Algorithm = successor
+		newer.Entry.Algorithm, newer.Entry.Plan = successor, drill.UpgradingTo(r.Entry.Plan, model.Newest().Release)
 		if _, err = check(newer); newer.Failure != nil {
 			r.Failure, r.failed, r.Diagram, r.Explanation = newer.Failure, newer.failed, newer.Diagram, newer.Explanation
 			r.addText("it fails in %s", newer.Entry.Algorithm)
