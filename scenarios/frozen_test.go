@@ -11,6 +11,7 @@ import (
 	"gyre/checker/verdict"
 	"gyre/internal/testkit/longtest"
 	"gyre/internal/ziti/campaign/drift"
+	"gyre/internal/ziti/campaign/drill"
 	"gyre/model"
 	"gyre/scenarios/generate"
 	"gyre/scenarios/plan"
@@ -186,4 +187,22 @@ func frozenRun(t *testing.T, p *plan.Plan, a model.Algorithm) string {
 		line += " limit"
 	}
 	return line
+}
+
+// The file has the frozen runs of the sixth revision, and is never recorded again.
+func TestSixthRevisionKeepsItsRuns(t *testing.T) {
+	text, err := os.ReadFile("testdata/frozen-6.txt")
+	if err != nil {
+		t.Fatal(err)
+	}
+	lines := strings.Split(strings.TrimSpace(string(text)), "\n")
+	for _, want := range lines[:longtest.Or(len(model.Algorithms()), len(lines))] {
+		words := strings.Fields(want)
+		seed := sim.Seed(atoi(t, strings.TrimPrefix(words[0], "fuzz-")))
+		p := drill.UpgradingTo(generate.Plan(seed, frozenConfig(seed)), model.Ziti210)
+		p.Revision = 6
+		if got := frozenRun(t, p, lookUpAlgorithm(t, words[1])); got != want {
+			t.Errorf("got  %s\nwant %s", got, want)
+		}
+	}
 }

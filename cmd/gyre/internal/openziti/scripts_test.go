@@ -79,8 +79,12 @@ func runScript(t *testing.T, file string, p *plan.Plan) (mismatches []play.Misma
 		check.Must(t, err)
 		// In the real cluster ctl3 joins once more, with another address. The model has no addresses.
 		joins := filepath.Base(file) == "moved-controller.txt"
-		if len(out.Idle) > 0 && !joins || len(out.Skipped) > 0 {
-			t.Errorf("%s, %s: idle %q, skipped %q", file, name, out.Idle, out.Skipped)
+		skipped := out.Skipped
+		if filepath.Base(file) == "S63-closing-terminator.txt" { // Its calls are meant to fail.
+			skipped = out.NotCarriedOut()
+		}
+		if len(out.Idle) > 0 && !joins || len(skipped) > 0 {
+			t.Errorf("%s, %s: idle %q, skipped %q", file, name, out.Idle, skipped)
 		}
 		mismatches = append(mismatches, play.Mismatches(out)...)
 	}
