@@ -12,6 +12,9 @@ import (
 	"gyre/internal/testkit/longtest"
 )
 
+// oneRelease matches a line of a mutant that singles out one release of OpenZiti.
+var oneRelease = regexp.MustCompile(`(?m)^\+.*[=!<]= model\.Ziti.*`)
+
 // TestCommittedMutantsApply fails when an edit of the model has moved the code of a mutant. Only .ci/weekly compiles
 // and runs them.
 func TestCommittedMutantsApply(t *testing.T) {
@@ -27,6 +30,11 @@ func TestCommittedMutantsApply(t *testing.T) {
 		for _, m := range s.mutants {
 			if _, err := m.switched("../../../.."); err != nil {
 				t.Errorf("%s: %v", s.path, err)
+			}
+			for _, e := range m.edits {
+				if test := oneRelease.FindString(strings.Join(e.lines, "\n")); test != "" {
+					t.Errorf("%s: %s would not act in the next release: %s", s.path, m.name, test)
+				}
 			}
 		}
 	}
