@@ -16,7 +16,7 @@ func TestParseSwitchesTakesCuresAndSuspects(t *testing.T) {
 			t.Errorf("%q: got %s, %v; want %s", text, got, err, want)
 		}
 	}
-	for _, text := range []string{"sync,", "S02", "11", "haste"} {
+	for _, text := range []string{"sync,", "S07", "11", "haste"} {
 		if _, err := ParseSwitches(text, MissingCure, SuspectFix); err == nil || !strings.Contains(err.Error(), "idempotency, S01") {
 			t.Errorf("%q: error %v, want one that lists the choices", text, err)
 		}

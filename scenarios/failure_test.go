@@ -55,7 +55,7 @@ func shrinkAndReport(p *plan.Plan, o play.Options, again string, fails func(p *p
 // saveTest saves a regression test that build returns, and fails the test with its description.
 func saveTest(t *testing.T, build func(*regression.Maker) (*corpusfile.Entry, error)) {
 	t.Helper()
-	maker, err := regression.NewMaker(corpusDir)
+	maker, err := regression.NewMaker(corpusDir, model.Newest())
 	if err != nil {
 		t.Fatal(err)
 	}

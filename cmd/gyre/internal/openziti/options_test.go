@@ -84,7 +84,7 @@ func TestCampaignOfVersion(t *testing.T) {
 func TestRunReportsWhatWasNotChecked(t *testing.T) {
 	const head = "# s: a test.\n\ncluster controllers=1 routers=1\n"
 	for text, want := range map[string]string{
-		head + "service web on rtr1\n1m disconnect rtr1->ctl1\nsettle 45m\n": "7 of 16 properties were not checked, because every " +
+		head + "service web on rtr1\n1m disconnect rtr1->ctl1\nsettle 45m\n": "8 of 17 properties were not checked, because every " +
 			"router with terminators is down",
 		head + "settle 45m\n":                      "unknown: ziti-1.1.8: there is nothing to check",
 		head + "sdk web via rtr1\nsettle 45m\n":    "unknown: reference does not support",

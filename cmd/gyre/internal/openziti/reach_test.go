@@ -18,7 +18,7 @@ func TestOutOfReach(t *testing.T) {
 		{"run " + file + " -a ziti-2.1.0 --measure", []string{
 			"Clients could not reach web for 10m34s", "  10m34.4s"}}, // the property and the measurement agree
 		{"matrix " + file + " --seeds 1", []string{"\nreach: reachable  "}},
-		{"matrix measure " + file + " --seeds 1", []string{"reachable 1/1  ", "  10m34s (1)  "}},
+		{"matrix measure " + file + " --seeds 1", []string{"reachable 1/1  ", "  10m10s (1)  "}},
 		{"sweep " + file + " --x latency=5ms,20ms --seeds 1 -a ziti-2.1.0", []string{
 			"\n  CC\n", "\nC  clients cannot reach a service\n"}},
 	} {

@@ -76,14 +76,23 @@ func TestDocumentedScenarioBelongsToItsBug(t *testing.T) {
 		"S35": "session-reads=S35", "S36": "linearizable=S36", "S38": "reachable=S38",
 		"S37-late": "no-stuck=S37", "S37-lagging": "reachable=S37",
 		"S39": "reachable=S39", "S40": "no-missing=S40", "S41": "no-storm=S41",
-		"S42": "linearizable=S42", "S43": "no-orphan=S43", "S44": "no-missing=S44", "S45": "linearizable=S45",
+		"S42": "linearizable=S42", "S43": "no-orphan=S43", "S44": "no-missing=S44", "S45-late": "linearizable=S45",
 		"S46": "reachable=S46", "S47": "no-missing=S47", "S48": "no-stuck=S48", "S49": "reachable=S49",
-		"S50": "no-storm=S50", "S51": "no-missing=S51", "S52": "reachable=S52", "S53": "no-orphan=S53",
+		"S50": "no-storm=S50", "S51-silent-removal": "no-missing=S51", "S52": "reachable=S52", "S53": "no-orphan=S53",
 		"S54": "reachable=S54", "S55": "no-missing=S55", "S57": "linearizable=S57",
+		"S02": "no-missing=S02", "S58": "reachable=S58", "S59": "reachable=S59", "S60": "reachable=S60",
+		"S61": "reachable=S61", "S62-overtaken": "no-orphan=S62", "S63": "reachable=S63", "S64": "no-storm=S64",
+		"S65": "linearizable=S65", "S66": "no-stuck=S66", "S73": "same-values=S73", "S74": "same-values=S74",
+		"S75": "same-values=S75", "S67": "reachable=S67", "S68": "reachable=S68", "S69": "no-orphan=S69",
+		"S78": "same-values=S78", "S79": "same-values=S79", "S80": "reachable=S80",
 	}
+	cameLater := []string{"S67", "S68", "S69", "S79", "S80"}
 	for _, name := range longtest.Every(5, slices.Sorted(maps.Keys(wanted))) {
-		want := wanted[name]
-		if got := attribute(t, "ziti-2.1.0", readSuspect(t, name)); !slices.Contains(strings.Fields(got), want) {
+		want, release := wanted[name], "ziti-2.1.0"
+		if slices.Contains(cameLater, name) {
+			release = "ziti-2.1.0-pre4"
+		}
+		if got := attribute(t, release, readSuspect(t, name)); !slices.Contains(strings.Fields(got), want) {
 			t.Errorf("%s: got %q, want %s among them", name, got, want)
 		}
 	}
@@ -93,7 +102,7 @@ func TestDocumentedScenarioBelongsToItsBug(t *testing.T) {
 func TestLostAnswerToAProgramsCreateBelongsToS57(t *testing.T) {
 	text, count := readSuspect(t, "S57"), 0
 	for seed := 1; seed <= 10; seed++ {
-		switch got := attribute(t, "ziti-2.1.0", strings.Replace(text, "seed 4", fmt.Sprint("seed ", seed), 1)); {
+		switch got := attribute(t, "ziti-2.1.0", strings.Replace(text, "seed 17", fmt.Sprint("seed ", seed), 1)); {
 		case got == "linearizable=S57":
 			count++
 		case strings.Contains(got, "linearizable") || strings.Contains(got, "S57"):
@@ -318,7 +327,7 @@ func TestOneWorkerForForwardedWritesNeedsNoExcuse(t *testing.T) {
 func TestOlderNodeExcusesOnlyWhatTheNewestReleaseLacks(t *testing.T) {
 	// The newest release on the third router does not remove the violation of twins.
 	const twins = "# twins\ncluster controllers=1 routers=3\nservice web on rtr1\ntwin rtr2 of rtr1\n" +
-		"version rtr3 ziti-1.8.0\nsettle 10m\n"
+		"version rtr3 ziti-1.8.0\nseed 6\nsettle 10m\n"
 	if got := attribute(t, "ziti-2.1.0", twins); got == "" || strings.Contains(got, "older-release") {
 		t.Errorf("got %q", got)
 	}

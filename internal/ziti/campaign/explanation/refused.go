@@ -35,6 +35,7 @@ type routerEnv interface {
 	ControllerAfter(ctrl sim.NodeID) sim.NodeID
 	MayYetBeDeleted(id model.TermID, isDeleting bool) bool
 	QueuesOffline(ctrl sim.NodeID) bool
+	RemovesAsync(ctrl sim.NodeID) bool
 }
 
 // A watchedEnv reports the sends that it refuses.

@@ -119,7 +119,7 @@ func TestSpinIsToldWithItsCauseOneCycleItsBugAndItsFix(t *testing.T) {
 	f.Advise()
 	wantInOrder(t, reportOf(f, 80), "created and deleted over and over (no-spin in 1.2.2)", "web on rtr1: deleted",
 		"not linearizable", "Scenario:", "connect rtr1->ctl2", "Cause:", "ctl2 did not know rtr1's session", "One cycle",
-		"rtr1 still believed ctl2", "bug B01: ", "fix upgrade to 2.0.3", ". 1.3.", "but", "reproduce gyre run s.txt")
+		"rtr1 still believed ctl2", "bug B01: ", "fix upgrade to 2.0.9", ". 1.3.", "but", "reproduce gyre run s.txt")
 }
 
 func TestReportAndPictureShowTheEventThatDecides(t *testing.T) {

@@ -25,16 +25,25 @@ import (
 
 const committedBaseline = "../../../../corpus/" + baseline.FileName
 
-// guarded returns a campaign on variations of a built-in scenario that is compared with the committed baseline.
+// guarded returns a campaign of ziti-2.1.0 on variations of a built-in scenario that is compared with the committed
+// baseline. The scenarios of the catalogued bugs are written for that release.
 func guarded(t *testing.T, scenario string, seeds uint64) Config {
 	t.Helper()
-	c := config(t, model.Newest().Name, seeds)
+	return guardedIn(t, "ziti-2.1.0", scenario, seeds)
+}
+
+func guardedIn(t *testing.T, release, scenario string, seeds uint64) Config {
+	t.Helper()
+	c := config(t, release, seeds)
 	f, _ := scenarios.Load(scenario)
 	var err error
 	if c.Scenario, err = plan.Parse(scenario, f.Text); err != nil {
 		t.Fatal(err)
 	}
 	if c.Baseline, err = baseline.Read(committedBaseline); err != nil {
+		t.Fatal(err)
+	}
+	if c.Baseline, err = c.Baseline.For(release); err != nil {
 		t.Fatal(err)
 	}
 	c.Generate = generate.Config{}
@@ -44,15 +53,16 @@ func guarded(t *testing.T, scenario string, seeds uint64) Config {
 func TestEachReleaseWithFixesHasItsOwnBaseline(t *testing.T) {
 	longtest.BeforeMerge(t, "it runs several campaigns")
 	for _, release := range baseline.Releases() {
-		c := guarded(t, "early-remove", 1)
-		c.Algorithms, c.StopFirst = []model.Algorithm{release}, true
+		c := guardedIn(t, release.Name, "stale-yes", 1)
+		c.Baseline, _ = baseline.Read(committedBaseline) // The campaign has to find the right one.
+		c.StopFirst = true
 		if r := expectOutcome(t, c, cli.Holds); r.Baseline == nil || r.Baseline.Runs == 0 || r.Baseline.LeftOut != nil {
 			t.Fatalf("%s: compared %+v", release.Name, r.Baseline)
 		}
-		c.runPlan = plantest.WithHiddenBugs(model.BugsOf(model.B24))
+		c.runPlan = plantest.WithHiddenBugs(model.BugsOf(model.B26))
 		rises := expectOutcome(t, c, cli.Violated).Regressions
 		if len(rises) == 0 || rises[0].Algorithm != release.Name {
-			t.Errorf("%s with B24: the regressions are %+v", release.Name, rises)
+			t.Errorf("%s with B26: the regressions are %+v", release.Name, rises)
 		}
 	}
 }
@@ -90,7 +100,11 @@ func TestBugsThatComeBackAreRegressions(t *testing.T) {
 		if !longtest.IsNight() && !sample.Has(bug.Bug) {
 			continue
 		}
-		c := guarded(t, bug.Scenario, 1)
+		c := guardedIn(t, model.Newest().Name, bug.Scenario, 1)
+		if bug.Bug == model.B24 { // In the newest release, the removal of its scenario waits for the create.
+			text, _ := scenarios.AtPath("scenarios/suspects/S62-wait-runs-out.txt")
+			c.Scenario = plantest.Parse(t, text)
+		}
 		c.runPlan, c.StopFirst = plantest.WithHiddenBugs(bug.With.With(bug.Bug)), true
 		r := run(t, c)
 		if len(r.Regressions) == 0 || r.Verdict.Outcome() != cli.Violated {

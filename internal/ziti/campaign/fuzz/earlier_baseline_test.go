@@ -26,8 +26,9 @@ func oldBaselines(t *testing.T) map[string]*baseline.Baseline {
 	for _, release := range []string{"1661b26c", "bccf8b92", "4ebbdf26"} {
 		add(release, "testdata/baseline-"+release)
 	}
-	add("another generator", committedBaseline).Generator = "0"
-	add("another release", committedBaseline).Algorithm = "ziti-1.8.0"
+	add("another generator", baseline.EarlierPath(committedBaseline, "ziti-2.1.0")).Generator = "0"
+	other := add("another release", baseline.EarlierPath(committedBaseline, "ziti-2.1.0"))
+	other.Algorithm = "ziti-1.8.0"
 	return all
 }
 

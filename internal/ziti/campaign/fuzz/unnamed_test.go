@@ -22,10 +22,10 @@ const unnamedOutage = "cluster controllers=2 routers=1\nservice web on rtr1\nsee
 
 // alwaysRunning returns a campaign whose seeds all run one scenario. withFixes makes the runs that have all fixes.
 func alwaysRunning(t *testing.T, text string, withFixes func(*plan.Plan, play.Options) (*play.Outcome, error)) Config {
-	c, same := config(t, model.Newest().Name, 2), plantest.Parse(t, text)
+	c, same := config(t, "ziti-2.1.0", 2), plantest.Parse(t, text)
 	c.Strategy, c.Corpus, c.Scenario = "uniform", t.TempDir(), same
 	c.runPlan = func(_ *plan.Plan, o play.Options) (*play.Outcome, error) {
-		if o.Algorithm.Name == model.Fixed().Name {
+		if o.Algorithm.Switches() == model.Fixed().Switches() {
 			return withFixes(same, o)
 		}
 		return play.Run(same, o)
@@ -34,7 +34,7 @@ func alwaysRunning(t *testing.T, text string, withFixes func(*plan.Plan, play.Op
 }
 
 func withoutFixes(p *plan.Plan, o play.Options) (*play.Outcome, error) {
-	o.Algorithm = model.Newest()
+	o.Algorithm, _ = o.Algorithm.WithSwitches(model.Switches{})
 	return play.Run(p, o)
 }
 

@@ -117,7 +117,7 @@ func TestComparisonWithAllFixesHasThreeOutcomes(t *testing.T) {
 	} {
 		c := judge.Case{Plan: p, Options: quickly(t, "ziti-2.1.0")}
 		c.Run = func(p *plan.Plan, o play.Options) (*play.Outcome, error) {
-			if o.Algorithm.Name == model.Fixed().Name {
+			if o.Algorithm.Switches() == model.Fixed().Switches() {
 				return withFixes(p, o)
 			}
 			return play.Run(p, o)

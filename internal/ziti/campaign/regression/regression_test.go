@@ -19,9 +19,10 @@ import (
 
 const corpusDir = "../../../../corpus"
 
+// makerWith returns a Maker for ziti-2.1.0, whose scenario early-remove shows B24.
 func makerWith(t *testing.T, run trial.RunFunc) *Maker {
 	t.Helper()
-	m, err := NewMaker(corpusDir)
+	m, err := NewMaker(corpusDir, plantest.Algorithm(t, "ziti-2.1.0"))
 	if err != nil {
 		t.Fatal(err)
 	}

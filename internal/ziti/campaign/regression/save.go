@@ -34,10 +34,13 @@ type Maker struct {
 	Stop func() bool
 }
 
-// NewMaker returns a Maker for the baseline in a corpus directory.
-func NewMaker(dir string) (m *Maker, err error) {
-	m = &Maker{Meter: baseline.Meter{Algorithm: model.Newest(), Run: play.Run}}
+// NewMaker returns a Maker for the baseline of a release in a corpus directory.
+func NewMaker(dir string, release model.Algorithm) (m *Maker, err error) {
+	m = &Maker{Meter: baseline.Meter{Algorithm: release, Run: play.Run}}
 	if m.Baseline, err = baseline.Read(filepath.Join(dir, baseline.FileName)); err != nil {
+		return nil, err
+	}
+	if m.Baseline, err = m.Baseline.For(release.Name); err != nil {
 		return nil, err
 	}
 	if m.Runs, err = m.Baseline.ReadRuns(); err != nil {
