@@ -112,12 +112,12 @@ func loadScenarios(names []string) ([]*plan.Plan, error) {
 func costCommand() *cobra.Command {
 	return &cobra.Command{
 		Use:   "cost",
-		Short: "Compare what hosting costs in ziti-2.1.0 and in the reference, in every built-in scenario",
-		Long: `Cost runs every built-in scenario in ziti-2.1.0 and in the reference. It prints the costs that gyre compare
+		Short: "Compare what hosting costs in the newest release and the reference, in every built-in scenario",
+		Long: `Cost runs every built-in scenario in the newest release and the reference. It prints the costs that gyre compare
 counts: the terminators that routers asked to create and to remove, those that controllers checked, the audits of
 routers, the writes to the log about terminators, and the churn, which is the rows that were added or deleted.
 
-That is one seed of each. gyre compare -a ziti-2.1.0,reference says which differences are more than chance.
+That is one seed of each. gyre compare -a RELEASE,reference says which differences are more than chance.
 
 Exit codes: 0 the table was made, whatever it shows; 4 internal error; 130 interrupted.`,
 		Example: "  gyre matrix cost",
@@ -172,7 +172,7 @@ deletes routers requested, and for how long terminators were missing, clients co
 led nowhere. It prints the median and the worst value of each figure. A directory stands for the scenarios in it.
 
 A scenario runs in the releases that its expectations name if some of them are variants, such as ziti-2.1.0-S11, and
-otherwise in ziti-2.1.0.
+otherwise in the newest release.
 
 Exit codes: 0 the table was made, whatever it shows; 2 bad usage; 4 internal error; 130 interrupted.`,
 		Example: `  gyre matrix measure scenarios/suspects

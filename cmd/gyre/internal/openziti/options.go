@@ -36,7 +36,7 @@ func (v *algorithmFlags) register(cmd *cobra.Command, algorithms string) {
 		"a version of OpenZiti, as in 1.6.8, stands for an algorithm with --bug and --set")
 	f.StringSliceVar(&v.bugs, "bug", nil, "enable bugs, as in B24,B26, in each release that can have them")
 	f.StringSliceVar(&v.without, "without", nil, "disable cures of the reference (sync, order, reliability, "+
-		"idempotency), or weaknesses of ziti-2.1.0, as in S11")
+		"idempotency), or documented bugs of ziti-2.1.0 and later, as in S11")
 	command.RegisterCompletion(cmd, "algorithm", completeAlgorithms)
 	command.RegisterCompletion(cmd, "bug", completeSwitches(model.KnownBug, model.UpstreamFix))
 	command.RegisterCompletion(cmd, "without", completeSwitches(model.MissingCure, model.SuspectFix))
