@@ -15,6 +15,7 @@ import (
 	"gyre/internal/ziti/campaign/judge"
 	"gyre/internal/ziti/campaign/regression"
 	"gyre/internal/ziti/testkit/plantest"
+	"gyre/model"
 	"gyre/scenarios/corpusfile"
 	"gyre/scenarios/generate"
 	"gyre/scenarios/plan"

@@ -68,8 +68,8 @@ func TestRunNamesTheVersionsThatFail(t *testing.T) {
 	}
 	spin := saved.Plan.String()
 	for _, c := range []struct{ plan, args, want string }{
-		{dead, "", "terminator  unknown  converges\n  up to 1.1.1                  10        0          0\n" +
-			"  1.1.2 to 2.1.0-pre1           0       10          0\n"},
+		{dead, "", "fails  unknown  passes\n  up to 1.1.1            10        0       0\n" +
+			"  1.1.2 to 1.6.22         0       10       0\n"},
 		{spin, "--set ha=1", "spins             up to 1.1.7\n"},
 		{restart, "--set ha=0", " up to 1.2.2\n"},
 		{three, "--seed 0", "lacks a terminator          1.4.0 to 1.6.9, 1.7.0 to 1.8.0-pre2\n"},

@@ -64,7 +64,11 @@ func (r *registry) prepareDelete(t *terminator) bool {
 // is full, it puts them back into the delete set and returns false.
 func (r *registry) queueDelete(list []*terminator) bool {
 	if r.isZitiNext || r.applies(fixRemoveWithoutTimeout) {
-		return r.sendRemove(list)
+		isSent := r.sendRemove(list)
+		if isSent && !r.isZitiNext {
+			r.queueSecondRemove(list)
+		}
+		return isSent
 	}
 	return r.submitRemoveJob(list)
 }

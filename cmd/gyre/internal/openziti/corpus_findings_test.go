@@ -14,7 +14,6 @@ import (
 	"gyre/internal/ziti/campaign/corpus"
 	"gyre/internal/ziti/campaign/replay"
 	"gyre/internal/ziti/report/fuzzreport"
-	"gyre/model"
 )
 
 // expectOutput runs gyre, and fails the test unless it has the exit code and prints all the texts. Line breaks do not
@@ -75,7 +74,7 @@ func TestFuzzRegressionIsNewUntilAccepted(t *testing.T) {
 	t.Parallel()
 	found := t.TempDir()
 	fuzz := []string{"fuzz", "--scenario", "early-remove", "--bug", "B24", "--seeds", "1..4", "--no-shrink",
-		"--known", corpusDir, "--corpus", found}
+		"-a", "ziti-2.1.0", "--known", corpusDir, "--corpus", found}
 	expectOutput(t, fuzz, command.ExitViolated, "Findings: 1 new", "bug B24: the leader drops")
 	expectOutput(t, []string{"replay", "--known", corpusDir, found}, command.ExitViolated, "1 file: 1 new")
 	expectOutput(t, append(fuzz, "--accept", " "), command.ExitBadUsage, "--accept: the reason is empty")
@@ -84,7 +83,7 @@ func TestFuzzRegressionIsNewUntilAccepted(t *testing.T) {
 	if err != nil || len(saved) != 1 {
 		t.Fatal(saved, err)
 	}
-	expectFileHas(t, saved[0], "cause: "+model.Newest().Name+"+B24 B24\naccepted: see ticket 7\ngyre corpus 1\n")
+	expectFileHas(t, saved[0], "cause: ziti-2.1.0+B24 B24\naccepted: see ticket 7\ngyre corpus 1\n")
 	expectOutput(t, []string{"replay", "--known", corpusDir, found}, command.ExitOK, "1 file: 1 known", "accepted: see ticket 7")
 }
 

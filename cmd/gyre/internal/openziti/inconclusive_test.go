@@ -30,8 +30,8 @@ func TestUnknownVersionOrClientIsInconclusive(t *testing.T) {
 		want              string
 	}{
 		{"testdata/quiet.txt", "2.0.3", command.ExitOK, "converges  2.0.3"},
-		{"testdata/quiet.txt", "2.0.8", command.ExitInconclusive, "Run as OpenZiti 2.0.3 with later fixes, it converges."},
-		{"no-goodbye", "2.0.4", command.ExitInconclusive, "the sources of 2.0.4 (ziti#4313) could not be read"},
+		{"testdata/quiet.txt", "2.0.10", command.ExitInconclusive, "Run as OpenZiti 2.0.9, it converges."},
+		{"no-goodbye", "2.0.4", command.ExitOK, "converges  2.0.4"},
 		{"testdata/quiet.txt", "2.1.0", command.ExitInconclusive, "unknown: 2.1.0 is newer"},
 		{scenario("sdk-golang-1.9.0"), "2.0.3", command.ExitOK, "converges"},
 		{scenario("sdk-golang-9.9.9"), "2.0.3", command.ExitInconclusive, "sdk-golang-9.9.9 is newer"},

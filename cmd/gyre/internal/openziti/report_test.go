@@ -88,7 +88,7 @@ func TestBugReportFindsACostThatItsCommandsShow(t *testing.T) {
 		}
 		return m[1:]
 	}
-	m := find(`raises the refused requests from (\d+) to (\d+)\*\*.*gyre (compare FILE[-\w ]+)(?s:.*?)text\n([^\x60]*)`, printed)
+	m := find(`raises the refused requests from (\d+) to (\d+)\*\*.*gyre (compare FILE[-.\w ]+)(?s:.*?)text\n([^\x60]*)`, printed)
 	before, _ := strconv.Atoi(m[0])
 	if after, _ := strconv.Atoi(m[1]); after < 17*max(before, 1) {
 		t.Errorf("the worst rise is from %d to %d", before, after)

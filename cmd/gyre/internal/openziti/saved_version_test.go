@@ -79,7 +79,7 @@ func TestSearchOfAVersionNamesItsSpinAndTheFix(t *testing.T) {
 	if len(files) != 1 {
 		t.Fatalf("saved %q", files)
 	}
-	mustPrint(t, "run "+files[0]+" -a 1.2.2", 1, "spins 1.2.2", "upgrade to 2.0.3")
+	mustPrint(t, "run "+files[0]+" -a 1.2.2", 1, "spins 1.2.2", "upgrade to 2.0.9")
 	mustPrint(t, "run "+files[0]+" -a 1.3.2", 0, "converges 1.3.2", "in 1 create")
 	mustPrint(t, "fuzz --resume", 1, "OpenZiti: 1.2.2", "B01: 1 finding")
 	mustPrint(t, "fuzz -a 1.3.2 --seeds 3..3 --corpus fixed", 0, "no spin in 1 seed")

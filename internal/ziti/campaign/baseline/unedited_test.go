@@ -48,7 +48,7 @@ func TestOnlyAScenarioThatAnEditHarmsIsRecordedOnTheUneditedModel(t *testing.T) 
 	_, all, meter := committed(t)
 	unedited := judge.InProcess(meter.Algorithm, play.Run)
 	meter.Run = plantest.WithHiddenBugs(model.BugsOf(model.B24))
-	for name, isHarmed := range map[string]bool{"early-remove": true, "S01-dead-leader": false} {
+	for name, isHarmed := range map[string]bool{"S62-wait-runs-out": true, "S01-dead-leader": false} {
 		c, measured, err := meter.CheckUnedited(t.Context(), scenarioNamed(all, name), nil, unedited)
 		check.Must(t, err)
 		check.Equal(t, name+" is run, recorded and has risen", [3]bool{c.Runs > 0, measured != nil, c.Rises != nil},

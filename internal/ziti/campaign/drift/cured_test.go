@@ -25,7 +25,9 @@ func TestOnlyAFixCuresARecordedBug(t *testing.T) {
 				return hosting.New(r, env)
 			}
 		}},
-		{"S33-allowed-too-late", func(_ *plan.Plan, o *play.Options) { o.Algorithm, _ = plan.Algorithm("ziti-2.1.0-S33") }},
+		{"S33-allowed-too-late", func(_ *plan.Plan, o *play.Options) {
+			o.Algorithm, _ = o.Algorithm.Variant(model.SwitchesOf(model.Suspect(33)))
+		}},
 	} {
 		got := Cured(func(p *plan.Plan, o play.Options) (*play.Outcome, error) {
 			c.edit(p, &o)

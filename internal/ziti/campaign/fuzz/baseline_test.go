@@ -121,7 +121,7 @@ func TestRegressionIsNewAlthoughADocumentedFixCoversIt(t *testing.T) {
 	if len(r.Known) == 0 || len(r.Findings) > 0 {
 		t.Fatalf("attribution no longer covers B24 up, so this test needs another bug: %s", digest(r))
 	}
-	f := r.Lookup(model.Newest().Name + " baseline no-orphan")
+	f := r.Lookup("ziti-2.1.0 baseline no-orphan")
 	if f.State != finding.New || !f.Fails || len(f.Files) != 1 || !strings.HasPrefix(f.Notes[0], "early-remove: ") {
 		t.Fatalf("%+v", f)
 	}

@@ -44,7 +44,7 @@ func reproduced(t *testing.T, dir string) *reproduce.Result {
 // they ran.
 func TestRecordedOscillationsReproduce(t *testing.T) {
 	longtest.BeforeMerge(t, "it searches for scenarios")
-	for _, c := range [][2]string{{"spin", "ziti-1.0.0+B03+B21+B53"}, {"twins", "ziti-2.1.0"}} {
+	for _, c := range [][2]string{{"spin", "ziti-1.0.0+B03+B21+B53"}, {"twins", "ziti-2.1.0-pre4"}} {
 		r := reproduced(t, "../../../../examples/logs/"+c[0])
 		if !r.Violated() || r.Outcome.Algorithm.Name != c[1] {
 			t.Errorf("%s: %s does not do the same in\n%s", c[0], r.Outcome.Algorithm.Name, r.Text)

@@ -24,8 +24,8 @@ func failingForms() []Failing {
 			"reachable", "S33"},
 		{router + "service NAME on rtr1\n10m delete NAME on rtr1\n20m restart rtr1\n", "reachable", "S03"},
 		{router + "service NAME on rtr1\n10m delete NAME on rtr1\n", "no-missing", "S03"},
-		{strings.Replace(router, "SEED", "1", 1) + "link rtr1<->ctl1 latency=40ms\n1s elect ctl1\n1m restart ctl3 down=5s\n" +
-			"2m restart rtr1\n3m cut ctl3<->ctl1,ctl3<->ctl2 for=10m\n4m host NAME on rtr1\n", "reachable", "S46"},
+		{strings.Replace(router, "SEED", "1", 1) + "1s elect ctl1\n1m host NAME on rtr1\n1m1s pause ctl1\n" +
+			"1m3s crash ctl1\n1m20s start ctl1\n", "reachable", "S15"},
 	}
 }
 
