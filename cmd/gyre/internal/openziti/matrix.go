@@ -113,9 +113,10 @@ func costCommand() *cobra.Command {
 	return &cobra.Command{
 		Use:   "cost",
 		Short: "Compare what hosting costs in the newest release and the reference, in every built-in scenario",
-		Long: `Cost runs every built-in scenario in the newest release and the reference. It prints the costs that gyre compare
-counts: the terminators that routers asked to create and to remove, those that controllers checked, the audits of
-routers, the writes to the log about terminators, and the churn, which is the rows that were added or deleted.
+		Long: `Cost runs every built-in scenario in the newest release and the reference. It prints the costs that
+gyre compare counts: the terminators that routers asked to create and to remove, those that controllers checked, the
+audits of routers, the writes to the log about terminators, and the churn, which is the rows that were added or
+deleted.
 
 That is one seed of each. gyre compare -a RELEASE,reference says which differences are more than chance.
 

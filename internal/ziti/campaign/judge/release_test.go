@@ -38,12 +38,13 @@ func TestNextReleaseIsOneRow(t *testing.T) {
 	edit("model/release.go", "Release: Reference,",
 		`Release: 219, Name: "ziti-9.0.0", fixes: SwitchesOf(Suspect(11))}, {Release: Reference,`)
 	check.Equal(t, "with the row", run(), "ziti-9.0.0 S11=holds S03=known old-router=holds saved-test-fails=false")
-	edit("scenarios/play/config.go", ".Union(algorithm.Release.Fixes())", "")
+	edit("model/versions.go", "on.Union(a.Fixes())", "on")
 	edit("model/controller/profile.go", "sender := c.senderRelease(m)", `sender := c.senderRelease(m)
 		if c.release == 219 && (sender < c.release && m.Kind == model.CreateRequest ||
 			len(c.cfg.Genesis) > 2 && m.Kind == model.RemoveRequest) {
 			return false
 		}`)
+	// Only a comparison with the earlier model tells the failure of the old router from a known one.
 	check.Equal(t, "once the fix is lost, and the release drops some requests", run(),
-		"ziti-9.0.0 S11=new S03=known old-router=new saved-test-fails=true")
+		"ziti-9.0.0 S11=new S03=known old-router=known saved-test-fails=true")
 }
