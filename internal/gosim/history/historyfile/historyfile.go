@@ -18,7 +18,7 @@ import (
 const (
 	MaxSize   = 512 << 20 // bytes, after decompression
 	maxDepth  = 200       // of nested collections
-	maxErrors = 10        // bad entries that are reported
+	maxErrors = 10        // different errors that are reported
 )
 
 // A File is a history that has been read.
@@ -40,7 +40,7 @@ type Options struct {
 }
 
 // Read reads a history file, whose text may be cut into pieces anywhere. It keeps only the operations in memory. The
-// error is that of the pieces, or else has one line for each bad entry, which begins with its place.
+// error is that of the pieces, or else has one line for each kind of bad entry, which begins with its first place.
 func Read(pieces iter.Seq2[string, error], o Options) (*File, error) {
 	var unreadable error
 	r := reader{limit: history.MaxOps}
@@ -59,7 +59,7 @@ func Read(pieces iter.Seq2[string, error], o Options) (*File, error) {
 	case unreadable != nil:
 		return nil, unreadable
 	case len(r.errs) > 0:
-		return nil, errors.Join(r.errs...)
+		return nil, r.errs.join()
 	case !r.hasFormat:
 		return nil, errors.New("the file has no operations")
 	case r.isOwn:
@@ -76,7 +76,7 @@ type reader struct {
 	jepsen           jepsenReader
 	hasFormat, isOwn bool
 
-	errs   []error
+	errs   entryErrors
 	gaveUp bool // entries are only counted from here on
 
 	// operations counts the entries that are certain to be operations, up to the first that is no map. The readers of the
@@ -97,7 +97,7 @@ func (r *reader) add(e entry, err error) bool {
 	}
 	switch {
 	case r.operations > r.limit:
-		r.errs = []error{fmt.Errorf("%s: %w", e.place, errTooLong)}
+		r.errs = entryErrors{{place: e.place, err: errTooLong}}
 		return false
 	case r.gaveUp:
 		return !r.isMalformed
@@ -108,12 +108,9 @@ func (r *reader) add(e entry, err error) bool {
 		err = r.jepsen.read(e)
 	}
 	if err != nil {
-		r.errs = append(r.errs, fmt.Errorf("%s: %w", e.place, err))
+		r.errs.add(e.place, err)
 	}
-	if len(r.errs) == maxErrors {
-		r.errs = append(r.errs, errors.New("too many errors"))
-	}
-	r.gaveUp = len(r.errs) > maxErrors || errors.Is(err, errTooLong)
+	r.gaveUp = r.errs.isFull() || errors.Is(err, errTooLong)
 	return true
 }
 

@@ -220,7 +220,8 @@ func TestBadLinesAreReportedByNumber(t *testing.T) {
 		{ednOf("0 invoke write [1 2]; 0 ok write [3 2]"), "line 1: the operation is invoked with a tuple"},
 		{ednOf("0 invoke txn [[:w 1 2]]"), "line 1: a transaction must consist of"},
 		{ednOf("0 invoke txn [[:append 1 2]]; 0 ok txn [[:append 1 3]]"), "line 1: the transaction completes with other steps"},
-		{strings.Repeat("x\n", 20), strings.Repeat("line|", maxErrors) + "too many errors"},
+		{strings.Repeat("x\n", 20), `line 1: "x" is no operation`},
+		{strings.Join(strings.Split("abcdefghijklm", ""), "\n"), strings.Repeat("line|", maxErrors) + "too many errors"},
 		{ownLine + ownLine, `line 2: "line":1 also occurs in line 1`},
 		{second(`"op":"put",`, ""), `line 2: "op" is missing`},
 		{second("completed", "ok"), `line 2: "status" is "ok"`},
@@ -238,6 +239,17 @@ func TestBadLinesAreReportedByNumber(t *testing.T) {
 				t.Errorf("%.200s\nhave %v\nwant %s", c.text, err, c.want)
 				break
 			}
+		}
+	}
+}
+
+func TestCasWithAKeyBesideItsOperandsGetsOneErrorWithTheRightForm(t *testing.T) {
+	const want = "line 3: the value of a :cas must be [OLD NEW] or, if each operation has a key, [KEY [OLD NEW]] " +
+		"(and at 24 later places)"
+	for _, first := range []string{"0 invoke write [:a 1]; 0 ok write [:a 1]", "0 invoke read [:a nil]; 0 ok read [:a 1]"} {
+		_, err := parse(ednOf(first)+strings.Repeat(ednOf("0 invoke cas [:a 1 2]; 0 ok cas [:a 1 2]"), 25), Options{})
+		if fmt.Sprint(err) != want {
+			t.Errorf("after %s:\nhave %v\nwant %s", first, err, want)
 		}
 	}
 }
@@ -287,7 +299,7 @@ func TestTooManyOperationsAreTheOnlyError(t *testing.T) {
 				break
 			}
 		}
-		return errors.Join(r.errs...)
+		return r.errs.join()
 	}
 	for _, operation := range []string{
 		`{"op":"get","call":{"line":1}}`,

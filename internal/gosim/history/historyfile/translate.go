@@ -45,6 +45,8 @@ func guessWorkload(calls []*call) workload {
 		return counters
 	case has("add"):
 		return sets
+	case has("cas"):
+		return registers
 	}
 	// Other workloads read and write too, but they read all that has been written, or what was there before.
 	var writes, writesList, readsList bool
@@ -74,12 +76,12 @@ func translate(calls []*call, o Options) (ops []*history.Op, err error) {
 		return nil, errors.New("the operations do not show which model is meant (name one with --expect)")
 	}
 	markEmptyResults(calls)
-	var errs []error
+	var errs entryErrors
 	for _, c := range calls {
 		if err := c.translate(w); err != nil {
-			errs = append(errs, fmt.Errorf("%s: %w", c.Place, err))
+			errs.add(c.Place, err)
 			// The others are most likely of the same sort.
-			if _, known := w[c.f]; !known || errors.Is(err, errNoListAppend) || len(errs) == maxErrors {
+			if _, known := w[c.f]; !known || errors.Is(err, errNoListAppend) || errs.isFull() {
 				break
 			}
 		}
@@ -89,7 +91,7 @@ func translate(calls []*call, o Options) (ops []*history.Op, err error) {
 		}
 	}
 	if len(errs) > 0 {
-		return nil, errors.Join(errs...)
+		return nil, errs.join()
 	}
 	return expandDrains(ops)
 }
@@ -164,7 +166,7 @@ func (c *call) translate(w workload) error {
 		c.Args = append(c.Args, input.element())
 	case "cas":
 		if !input.isPair() {
-			return errors.New("the value of a :cas must be [OLD NEW]")
+			return errors.New("the value of a :cas must be [OLD NEW] or, if each operation has a key, [KEY [OLD NEW]]")
 		}
 		c.Args = append(c.Args, casOperand(input.list()[0]), casOperand(input.list()[1]))
 		if c.Status == history.Completed {
