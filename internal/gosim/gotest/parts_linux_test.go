@@ -138,5 +138,81 @@ func TestSubtestsThatAreLeftOutCauseNoFinding(t *testing.T) {
 	// Only without the first row can the second lose an update of another counter.
 	editFile(t, "meter_test.go", `if ran != 2 { t.Error("rows") }`, "", "ran := 0", "ran, m := 0, new(atomic.Int32)",
 		"n.Add(n.Load()*0 + 1)", `n.Add(n.Load()*0 + 1); if m.Load() == 0 && m.Add(1) > 1 { t.Error("twice") }`)
-	search("the first row prepares the second", "stale")
+	search("the first row prepares the second", "fixed")
+}
+
+// stoppedByTheLastSubtest has a worker that only the last subtest of each test stops. The race of TestFirst occurs
+// under the default schedule too. That of TestPanic hides the check at the end, which needs both subtests.
+const stoppedByTheLastSubtest = `package desk
+
+import (
+	"runtime"
+	"sync"
+	"sync/atomic"
+	"testing"
+)
+
+func twice(between func()) bool {
+	var n atomic.Int32
+	var wg sync.WaitGroup
+	for range 2 {
+		wg.Go(func() { old := n.Load(); between(); n.Store(old + 1) })
+	}
+	wg.Wait()
+	return n.Load() == 2
+}
+
+func day(t *testing.T, race func(*testing.T)) (stopped bool) {
+	quit := make(chan bool)
+	go func() { <-quit }()
+	t.Run("race", race)
+	t.Run("stop", func(*testing.T) { close(quit); stopped = true })
+	return stopped
+}
+
+func TestRare(t *testing.T) {
+	day(t, func(t *testing.T) {
+		if !twice(func() {}) {
+			t.Error("rare")
+		}
+	})
+}
+
+func TestFirst(t *testing.T) {
+	day(t, func(t *testing.T) {
+		if !twice(runtime.Gosched) {
+			t.Error("first")
+		}
+	})
+}
+
+func TestPanic(t *testing.T) {
+	if !day(t, func(t *testing.T) {
+		if !twice(func() {}) {
+			panic("lost")
+		}
+	}) {
+		t.Error("not stopped")
+	}
+}
+`
+
+func TestRaceInASubtestThatNeedsALaterOneIsExplainedAndCanBeFixed(t *testing.T) {
+	longtest.BeforeMerge(t, "it searches two versions of a module")
+	endtoend.Test(t)
+	fakebin.EnterModule(t, "desk", map[string]string{"desk_test.go": stoppedByTheLastSubtest})
+	_, found := runSearch(t, nil)
+	explained := map[string]bool{}
+	for _, f := range found {
+		explained[f.Name+" "+f.Test.Sub] = len(f.Evidence) > 0
+	}
+	check.Equal(t, "explained by an order", explained,
+		map[string]bool{"TestRare ^race$": true, "TestFirst ^race$": true, "TestPanic ": true})
+
+	editFile(t, "desk_test.go", "n.Store(old + 1)", "n.Add(old*0 + 1)")
+	r, _ := runSearch(t, nil)
+	check.Equal(t, "findings after the fix", len(r.Findings), len(found))
+	for _, f := range r.Findings {
+		check.Equal(t, "it fails after the fix: "+f.Cause, f.Fails, false)
+	}
 }

@@ -18,14 +18,41 @@ func StandsAlone(
 		return part, true
 	}
 	all := w.Run(whole, whole.DefaultSchedule())
-	own := slices.DeleteFunc(slices.Clone(alone.Symptoms), func(s diagnose.Symptom) bool { return all.Shows(s.Name) })
-	if len(own) == 0 || all.OutOfTime || !alone.Stopped() && SomeSeedAvoids(w, part, own) {
+	if all.OutOfTime {
 		return part, true
 	}
-	if !alone.OnlyLeaked() || isSought(&alone) {
-		return part, false
+	runs := failingRuns(w, part, alone)
+	// Leaks are checked only if nothing else has failed, so a run that lacks one because of a race proves nothing.
+	for _, o := range runs {
+		switch {
+		case !o.OnlyLeaked() || all.Shows(o.Symptom):
+		case isSought(&o):
+			return part, false
+		default:
+			return tolerating(part, &o), true
+		}
 	}
-	return tolerating(part, &alone), true
+	isUsual := func(s diagnose.Symptom) bool {
+		avoids := func(o diagnose.Outcome) bool { return !o.Shows(s.Name) && o.Crash != diagnose.CrashPanic }
+		return !all.Shows(s.Name) && !slices.ContainsFunc(runs, avoids) // A panic may have come before it.
+	}
+	hasUsual := func(o diagnose.Outcome) bool { return slices.ContainsFunc(o.Symptoms, isUsual) }
+	return part, !slices.ContainsFunc(runs, hasUsual)
+}
+
+// failingRuns returns first, a failed run of t, and the runs of a few seeds without delays. It returns nil as soon as
+// one of them does not fail.
+func failingRuns(w *runner.Worker, t runner.Test, first diagnose.Outcome) []diagnose.Outcome {
+	runs := []diagnose.Outcome{first}
+	// After a run that had to be stopped, each further one could take as long as the timeout.
+	for seed := uint64(1); seed <= fewSeeds && !runs[len(runs)-1].Stopped(); seed++ {
+		o := w.Run(t, withoutDelays(t, seed))
+		if !o.Failed || o.OutOfTime {
+			return nil
+		}
+		runs = append(runs, o)
+	}
+	return runs
 }
 
 // tolerating returns t, for which the leaks of the run o are no failure.

@@ -426,15 +426,22 @@ func classifyConstantFailure(
 	return skip(t, Inconclusive, detail, o), false
 }
 
+// fewSeeds is the number of seeds after which a symptom is taken to occur under every schedule.
+const fewSeeds = 10
+
+func withoutDelays(t runner.Test, seed uint64) overlay.RunConfig {
+	schedule := t.SeededSchedule(seed)
+	schedule.Modes &^= runner.DelayModes
+	return schedule
+}
+
 // SomeSeedAvoids reports whether each of the symptoms that t has shown is absent under one of the first few seeds, or
 // under the default schedule. It injects no delays.
 func SomeSeedAvoids(w *runner.Worker, t runner.Test, symptoms []diagnose.Symptom) bool {
-	const seeds = 10
 	constant := slices.Clone(symptoms)
-	for seed := uint64(1); seed <= seeds+1 && len(constant) > 0; seed++ {
-		schedule := t.SeededSchedule(seed)
-		schedule.Modes &^= runner.DelayModes
-		if seed > seeds { // A race in a long loop occurs with every seed.
+	for seed := uint64(1); seed <= fewSeeds+1 && len(constant) > 0; seed++ {
+		schedule := withoutDelays(t, seed)
+		if seed > fewSeeds { // A race in a long loop occurs with every seed.
 			schedule = t.DefaultSchedule()
 		}
 		o := w.Run(t, schedule)
