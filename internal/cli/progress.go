@@ -8,27 +8,34 @@ import (
 	"sync"
 	"time"
 
+	"github.com/charmbracelet/x/ansi"
 	"golang.org/x/term"
+
+	"gyre/internal/redact"
 )
 
 // eraseLine returns the cursor to the start of the line and erases it.
 const eraseLine = "\r\x1b[2K"
 
+// The pause between the lines in a log doubles from the first to the longest, so that progress does not bury the
+// results. Some CI services end a job that has been silent for ten minutes.
+const firstLogPause, longestLogPause = 10 * time.Second, 8 * time.Minute
+
 // Live shows progress. On a terminal it rewrites one line. Elsewhere it shows nothing or, with log, prints a line from
 // time to time.
 type Live struct {
-	w        io.Writer
-	tty      bool
-	interval time.Duration // 0 shows nothing
+	w   io.Writer
+	tty bool
 
-	mu          sync.Mutex // Busy writes from another goroutine.
+	mu          sync.Mutex    // Busy writes from another goroutine.
+	interval    time.Duration // 0 shows nothing
 	lastShown   time.Time
 	lastOutput  time.Time // through Beside
 	isMidLine   bool      // that output has not ended its line
 	isBusyShown bool
 }
 
-// NewLive returns a progress line that writes to w. If w is not a terminal, progress is printed every ten seconds
+// NewLive returns a progress line that writes to w. If w is not a terminal, progress is printed ever more rarely
 // if log is set, and otherwise not at all.
 func NewLive(w io.Writer, log bool) *Live {
 	l := &Live{w: w, lastShown: time.Now()}
@@ -36,7 +43,7 @@ func NewLive(w io.Writer, log bool) *Live {
 	if f, ok := Unfiltered(w).(*os.File); ok && term.IsTerminal(int(f.Fd())) && os.Getenv("TERM") != "dumb" {
 		l.tty, l.interval = true, 200*time.Millisecond
 	} else if log {
-		l.interval = 10 * time.Second
+		l.interval = firstLogPause
 	}
 	return l
 }
@@ -44,28 +51,39 @@ func NewLive(w io.Writer, log bool) *Live {
 // Show displays the text that line returns, unless the last update was too recent, in which case line is not
 // called. The text consists of parts that are two spaces apart. Parts that do not fit on the terminal are dropped
 // from the end.
-func (l *Live) Show(line func() string) {
+func (l *Live) Show(line func() string) { l.showAfter(0, line) }
+
+// showAfter is Show with a pause that is longer by grace.
+func (l *Live) showAfter(grace time.Duration, line func() string) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	if disabled := l.interval == 0; disabled || time.Since(l.lastShown) < l.interval {
+	if disabled := l.interval == 0; disabled || time.Since(l.lastShown) < l.interval+grace {
 		return
 	}
 	l.lastShown = time.Now()
 	if !l.tty {
-		fmt.Fprintln(l.w, line())
+		fmt.Fprintln(l.w, l.fit(line()))
+		l.interval = min(2*l.interval, longestLogPause)
 		return
 	}
 	l.rewrite(line())
 }
 
 // rewrite replaces the line on the terminal.
-func (l *Live) rewrite(text string) {
+func (l *Live) rewrite(text string) { l.printNow(eraseLine + l.fit(text)) }
+
+// fit returns text as one line that leaves the last column free, in which some terminals wrap. A log, and a terminal
+// that does not tell its size, are taken to be a page wide.
+func (l *Live) fit(text string) string {
+	width := PageWidth
 	if f, ok := Unfiltered(l.w).(*os.File); ok {
-		if width, _, err := term.GetSize(int(f.Fd())); err == nil {
-			text = dropPartsToFit(text, width-1)
+		if columns, _, err := term.GetSize(int(f.Fd())); err == nil && columns > 0 {
+			width = columns
 		}
 	}
-	l.printNow(eraseLine + text)
+	// Masking a secret changes the length of the line, and cutting one would keep it from being masked.
+	text = Printable(strings.NewReplacer("\n", " ", "\t", " ").Replace(redact.Variables(text)))
+	return dropPartsToFit(text, width-1)
 }
 
 // printNow prints a text that does not end its line.
@@ -79,18 +97,16 @@ func (l *Live) printNow(text string) {
 // ShowIfIdle is like Show, but only once an update is some seconds overdue.
 func (l *Live) ShowIfIdle(line func() string) {
 	const grace = 5 * time.Second
-	if time.Since(l.lastShown) >= l.interval+grace {
-		l.Show(line)
-	}
+	l.showAfter(grace, line)
 }
 
-// dropPartsToFit shortens a progress line to width by dropping parts from its end. It truncates the first part if
-// even that is too long.
+// dropPartsToFit shortens a progress line to width columns by dropping parts from its end. It truncates the first
+// part if even that is too long.
 func dropPartsToFit(line string, width int) string {
-	for len(line) > width {
+	for ansi.StringWidth(line) > width {
 		cut := strings.LastIndex(line, "  ")
 		if cut < 0 {
-			return line[:max(width, 0)]
+			return ansi.Truncate(line, width, "")
 		}
 		line = line[:cut]
 	}

@@ -137,16 +137,16 @@ func TestProgressRatesExcludeResumedWork(t *testing.T) {
 		limit          time.Duration
 		want           string
 	}{
-		{0, 10, time.Hour, cli.Bar(0.5) + "  5/10 seeds  15.0 runs/s  3k events/s"},
-		{1, 0, 8 * time.Second, cli.Bar(0.25) + "  5 seeds  10.0 runs/s  2k events/s"},
-		{1, 0, 0, cli.Bar(0) + "  5 seeds  10.0 runs/s  2k events/s"},
+		{0, 10, time.Hour, cli.Bar(0.5) + "  5/10 seeds  0 new, 0 known  15.0 runs/s  3k events/s"},
+		{1, 0, 8 * time.Second, cli.Bar(0.25) + "  5 seeds  0 new, 0 known  10.0 runs/s  2k events/s"},
+		{1, 0, 0, cli.Bar(0) + "  5 seeds  0 new, 0 known  10.0 runs/s  2k events/s"},
 	} {
 		p := &Printer{Config: &fuzz.Config{For: c.limit}, Live: cli.NewLive(nil, false)}
 		p.Progress(&fuzz.Result{Resumed: c.resumed, Plays: 10, Events: 2000})
 		r := &fuzz.Result{Resumed: c.resumed, Seeds: 5, Total: c.total, Plays: 30, Events: 6000, Wall: 2 * time.Second,
 			Virtual: 150 * sim.Minute, Coverage: []int{3, 4}}
 		p.Progress(r)
-		if got, want := p.progressLine(r), c.want+"  2h virtual  7 transitions  0 new, 0 known"; got != want {
+		if got, want := p.progressLine(r), c.want+"  2h virtual  7 transitions"; got != want {
 			t.Errorf("got %q, want %q", got, want)
 		}
 	}

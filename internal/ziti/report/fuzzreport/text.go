@@ -182,9 +182,10 @@ func (p *Printer) progressLine(r *fuzz.Result) string {
 	}
 	// p.plays and p.events are the runs and events from before the campaign was resumed, which the rates exclude.
 	seconds := max((r.Wall - p.beforeSearch).Seconds(), 0.001) // never divide by zero
-	return fmt.Sprintf("%s  %s seeds  %.1f runs/s  %s events/s  %s virtual  %d transitions  %d new, %d known",
-		cli.Bar(share), count, float64(r.Plays-p.plays)/seconds, abbreviate(float64(r.Events-p.events)/seconds),
-		hours(r.Virtual), transitions, r.Found(), len(r.Known))
+	// A narrow line loses its last parts, so the findings come before the rates.
+	return fmt.Sprintf("%s  %s seeds  %d new, %d known  %.1f runs/s  %s events/s  %s virtual  %d transitions",
+		cli.Bar(share), count, r.Found(), len(r.Known), float64(r.Plays-p.plays)/seconds,
+		abbreviate(float64(r.Events-p.events)/seconds), hours(r.Virtual), transitions)
 }
 
 // abbreviate renders a large number in few digits.
