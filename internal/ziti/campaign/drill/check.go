@@ -36,12 +36,6 @@ const MaxEvents = 300_000
 // requests under way at a time (S38), so each later create waits for the messages of the one before it.
 const narrowingRefusals, messagesPerCreate = 200, 6
 
-// LimitNames has the names of the failures that are about a limit of a drill.
-var LimitNames = []string{
-	"recovers-in-time", "comes-to-rest", "keeps-terminators", "asks-once", "answers-calls", "obeys-operator", "reconnects",
-	"recovers-again",
-}
-
 // lasting are the properties that no mere delay violates.
 var lasting = []string{"converges", "no-missing", "no-orphan", "no-duplicate", "no-stuck", "agree"}
 
@@ -200,7 +194,7 @@ func (d *Drill) checkChannels(w *watch) *Failure {
 			router, ctrl := fmt.Sprint("rtr", r+1), fmt.Sprint("ctl", c+1)
 			ch := channel{d.Plan.Node(router), d.Plan.Node(ctrl)}
 			isExempt := slices.Contains(d.lost, router) || slices.Contains(d.lost, ctrl) || w.forgotten[ch]
-			if !isExempt && !w.connected[ch] {
+			if !isExempt && !w.connected[ch] && d.checks("reconnects") {
 				return failure("reconnects", "%s has no channel to %s at the end", router, ctrl)
 			}
 		}

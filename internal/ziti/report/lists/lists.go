@@ -10,9 +10,12 @@ import (
 	"strings"
 
 	"gyre/checker"
+	"gyre/checker/verdict"
 	"gyre/internal/cli"
 	"gyre/internal/display"
 	"gyre/internal/ziti/campaign/attribution"
+	"gyre/internal/ziti/campaign/compare"
+	"gyre/internal/ziti/campaign/drill"
 	"gyre/internal/ziti/report/runreport"
 	"gyre/internal/ziti/study/catalogue"
 	"gyre/internal/zitibase/facts"
@@ -47,7 +50,7 @@ func All() []List {
 		{"scenarios", "built-in scenarios, with a one-line summary", Scenarios},
 		{"algorithms", "releases of OpenZiti, oldest first, and their best-known problems", Algorithms},
 		{"versions", "versions of OpenZiti, and the algorithm that stands for each", listVersions},
-		{"properties", "properties that are checked", Properties},
+		{"properties", "properties and other checks, with what each demands", listChecks},
 		{"bugs", "bugs of the catalogue: which releases can have each, and what shows it", listBugs},
 		{"suspects", "open and lately fixed bugs of OpenZiti, with their versions, fixes and scenarios", listSuspects},
 		{"clients", "faults of SDKs and tunnelers, and the versions that have and fix them", listClientBugs},
@@ -208,6 +211,17 @@ func Properties() []Item {
 		items = append(items, Item{Name: p.Name, Form: p.Mode.String(), Text: p.Why})
 	}
 	return items
+}
+
+// listChecks lists whatever a run can fail: the properties, the limits of drills, and the lack of a verdict.
+func listChecks() []Item {
+	items := Properties()
+	for _, d := range drill.Demands {
+		items = append(items, Item{Name: d.Name, Form: "drill", Text: d.Text})
+	}
+	return append(items,
+		Item{Name: verdict.Fault, Form: "run", Text: "no assertion of the model fails, and nothing in it panics"},
+		Item{Name: compare.Undecided, Form: "run", Text: "the run ends within its limits, with a verdict on every property"})
 }
 
 // Settings lists the settings.
