@@ -61,6 +61,12 @@ direction than in the other, in all scenarios together or with fresh seeds of on
 command shows one. Below the rows, each scenario that got worse appears once, with its cause, and then the hunks
 that break a check. A long report is shortened; --json and --summary have all of it.
 
+A check that is cured may still fail. Compare counts those runs and names the smallest. It also tries a cured scenario
+with more terminators: SCENARIO+40 has 40 more for each line of services, on each of its routers.
+
+gyre list properties says what each check demands. To break one on purpose, add the line ALGORITHM CHECK: REASON to
+gyre.waivers, at the top of the checkout or else in this directory. Its failures are still counted.
+
 Exit codes: 0 nothing is broken, whatever it costs; 1 something is broken; 2 bad usage; 3 no verdict; 130 interrupted.`,
 		Example: `  gyre compare
   gyre compare --base main --summary summary.md
@@ -178,7 +184,10 @@ func (f *compareFlags) compare(ctx context.Context, cmd *cobra.Command, progress
 func (f *compareFlags) compareSides(
 	ctx context.Context, cmd *cobra.Command, c *comparison, cases []compare.Case, progress func(string), extra ...string,
 ) (err error) {
-	config := compare.Config{Old: c.before, New: c.after(), Cases: cases, NameBugs: true, Progress: progress}
+	c.readWaivers()
+	config := compare.Config{
+		Old: c.before, New: c.after(), Cases: cases, Waived: c.Waived, NameBugs: true, Progress: progress,
+	}
 	if f.seeds == 0 {
 		config.Budget = compare.DefaultBudget
 	}
@@ -194,9 +203,10 @@ func (f *compareFlags) compareSides(
 		c.Worse[i].Command = pairCommand(w.Scenario, w.Seed, flags)
 	}
 	if run, check, ok := c.FirstBroken(); ok && c.base != nil {
-		c.Blame = c.base.Blame(ctx, c.algorithm, run, check, c.harmed(run, check), progress)
+		c.Blame = c.base.Blame(ctx, c.algorithm, run.Tolerating(c.Waived...), check, c.harmed(run, check), progress)
 	}
-	return nil
+	c.Cures, err = findCures(ctx, c.Result, c.after(), flags, progress)
+	return err
 }
 
 // otherSample is the number of cases that show whether an edit changes the runs of another algorithm.
@@ -269,7 +279,7 @@ func (f *compareFlags) cases(names []string) (all []compare.Case, err error) {
 	}
 	var firsts []compare.Case
 	for _, name := range names {
-		p, err := loadScenario(name)
+		p, err := loadGrown(name)
 		if _, _, isAlgorithm := model.RunAs(name); err != nil && isAlgorithm {
 			return nil, command.Refuse(name+" is no scenario", "gyre compare -a "+cli.Quote(strings.Join(names, ",")))
 		} else if err != nil {
@@ -374,7 +384,8 @@ func (f *compareFlags) showPair(
 	if cases[0].Seed, err = sim.ParseSeed(f.seed); err != nil {
 		return cli.Usage("--seed: %w", err)
 	}
-	pairs, err := compare.RunPairs(ctx, c.before, c.after(), cases[:1])
+	c.readWaivers()
+	pairs, err := compare.RunPairs(ctx, c.before.Waiving(c.Waived), c.after().Waiving(c.Waived), cases[:1])
 	if err != nil {
 		return err
 	}
@@ -382,7 +393,7 @@ func (f *compareFlags) showPair(
 	switch {
 	case c.Pair.Skipped() != "":
 		return cli.Usage("%s", c.Pair.Skipped())
-	case c.Pair.IsWorse():
+	case c.Pair.Broken(c.Waived...) != "":
 		c.Outcome = cli.Violated
 	}
 	c.explainPair(ctx, progress)

@@ -18,7 +18,7 @@ import (
 
 // explainPair sets Blame or Event for the one pair of a comparison.
 func (c *comparison) explainPair(ctx context.Context, progress func(string)) {
-	run, check := c.Pair.Case, c.Pair.Broken()
+	run, check := c.Pair.Case.Tolerating(c.Waived...), c.Pair.Broken(c.Waived...)
 	about := c.harmed(run, check)
 	if c.base == nil {
 		if now, before := runOf(run, c.algorithm, c.set), runOf(run, c.old, nil); now != nil && before != nil {

@@ -39,6 +39,10 @@ type comparison struct {
 	Pair    *compare.Pair    `json:"pair,omitempty"`
 	Ranking *ranking.Ranking `json:"ranking,omitempty"`
 
+	// Cures says where each cured check still fails. Waived has the checks that the new side may break.
+	Cures  []cure   `json:"cures,omitempty"`
+	Waived []string `json:"waived,omitempty"`
+
 	// Reach says which changed statements the runs have executed. It is measured only if no run differs.
 	Reach *reach.Report `json:"reach,omitempty"`
 
@@ -84,7 +88,11 @@ func (c *comparison) render(color bool) (text, markdown string) {
 		text = "\n" + c.Pair.Case.String() + "\n" + c.Pair.String()
 		markdown = "```text" + text + "```\n"
 	}
-	for _, paragraph := range []string{c.cause(), c.Advice} {
+	cures := ""
+	for _, cure := range c.Cures {
+		cures += cure.String()
+	}
+	for _, paragraph := range []string{cures, c.cause(), c.waivers(), c.Advice} {
 		if paragraph != "" {
 			text, markdown = text+"\n"+paragraph, markdown+"\n```text\n"+paragraph+"```\n"
 		}
@@ -125,6 +133,10 @@ func (c *comparison) advice() string {
 	switch {
 	case c.Pair != nil:
 		k := c.Pair.Case
+		save := ""
+		if _, n := cutGrowth(k.Name); n > 0 { // Only compare knows larger forms.
+			k.Name, save = "FILE", ",\nonce you have saved its scenario in FILE"
+		}
 		trace := command.Line([]string{"trace", k.Name, "--seed", k.Seed.String(), "-a", c.algorithm.Label()})
 		if c.set != nil {
 			trace += " --set " + cli.Quote(strings.Join(c.set, ","))
@@ -132,7 +144,7 @@ func (c *comparison) advice() string {
 		if c.base != nil || os.Getenv(rebuiltVariable) != "" {
 			trace = "go tool " + trace
 		}
-		return "One pair is an example, and may differ by chance. The events of the new run:\n  " + trace + "\n"
+		return "One pair is an example, and may differ by chance. The events of the new run" + save + ":\n  " + trace + "\n"
 	case c.base == nil:
 		return ""
 	case c.Result == nil:

@@ -2,6 +2,7 @@ package openziti_test
 
 import (
 	"encoding/json"
+	"os"
 	"os/exec"
 	"path/filepath"
 	"strings"
@@ -21,8 +22,10 @@ func TestCompareFindsAFixAndItsLoss(t *testing.T) {
 	summary := filepath.Join(t.TempDir(), "summary.md")
 	args := []string{"compare", "S33-allowed-too-late", "--seeds", "2"}
 	expectOutput(t, append(args, "--without", "S33", "--summary", summary), command.ExitOK,
-		"cured reachable 2 0 2 0 2", "saves time without terminator", "S33 failed 2 runs, now 0")
+		"cured reachable 2 0 2 0 2", "saves time without terminator", "S33 failed 2 runs, now 0",
+		"reachable failed 2 of 2 runs, and now fails none.")
 	expectFileHas(t, summary, "| cured | reachable | 2 | 0 |")
+	expectFileHas(t, summary, "reachable failed 2 of 2 runs")
 
 	stdout, _, code := cmdtest.Run(t, append(args, "-a", "ziti-2.1.0-S33,ziti-2.1.0", "--json")...)
 	var result struct {
@@ -34,6 +37,26 @@ func TestCompareFindsAFixAndItsLoss(t *testing.T) {
 	check.Equal(t, "first verdict", first.Verdict, "broken")
 	expectOutput(t, strings.Fields(first.Command)[1:], command.ExitViolated, "reachable passes fails",
 		"In the old run, it does so at 1m12", "model/controller/fixes.go:")
+}
+
+func TestCompareRunsALargerFormByItsName(t *testing.T) {
+	t.Parallel()
+	expectOutput(t, strings.Fields("compare leader-spin+9 --seed 1 --without S33"), command.ExitOK,
+		"terminators=10", "saved its scenario in FILE: gyre trace FILE")
+}
+
+func TestComparePassesWhatIsWaivedForThatAlgorithmAndCheck(t *testing.T) {
+	t.Chdir(t.TempDir())
+	args := strings.Fields("compare S33-allowed-too-late --seeds 2 -a ziti-2.1.0-S33,ziti-2.1.0")
+	const line = "ziti-2.1.0 reachable: "
+	waive := func(text string) { check.Must(t, os.WriteFile("gyre.waivers", []byte(text), 0o666)) }
+	waive("ziti-2.1.0 asks-once: it resyncs\nziti-2.1.0-S33 reachable: it is another algorithm\n")
+	expectOutput(t, args, command.ExitViolated, "broken reachable 0 2", "gyre list properties reachable",
+		"add its line to gyre.waivers: "+line+"REASON")
+	waive(line + "it waits for the next scan\n")
+	expectOutput(t, args, command.ExitOK, "waived reachable 0 2", "0 broken, 1 waived",
+		"gyre.waivers waives reachable for ziti-2.1.0.")
+	expectOutput(t, append(args[:2:2], "--seed", "1", "-a", args[5]), command.ExitOK, "reachable passes fails")
 }
 
 func TestCompareTriesASettingOnTheNewSide(t *testing.T) {

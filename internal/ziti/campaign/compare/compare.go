@@ -32,6 +32,8 @@ type Config struct {
 	// Budget limits the events of both sides together. If it is 0, all cases are run, and confirming their differences
 	// may take as many events again, or DefaultBudget if that is more.
 	Budget uint64
+	// Waived has the checks that the new side may break. They are still counted.
+	Waived []string
 	// NameBugs asks for Result.Bugs.
 	NameBugs bool
 	// Progress, which may be nil, is told from time to time what the comparison does.
@@ -53,6 +55,7 @@ func newComparison(config Config) *comparison {
 	if config.Progress == nil {
 		config.Progress = func(string) {}
 	}
+	config.Old, config.New = config.Old.Waiving(config.Waived), config.New.Waiving(config.Waived)
 	return &comparison{Config: config, result: &Result{Rows: []Row{}}, done: map[Case]*Pair{}}
 }
 
@@ -77,6 +80,7 @@ func Run(ctx context.Context, config Config) (*Result, error) {
 		if cl.measure == Undecided && !cl.isWorse {
 			continue
 		}
+		cl.isWaived = slices.Contains(c.Waived, cl.measure)
 		if isSettled, err := c.testAcrossScenarios(ctx, cl); err != nil {
 			return nil, err
 		} else if !isSettled {

@@ -149,7 +149,7 @@ func (c *comparison) testEachScenario(ctx context.Context, cl claim) error {
 		if f == confirmed {
 			names = append(names, p.Case.Name)
 		}
-		if f == confirmed && cl.isWorse {
+		if f == confirmed && cl.isWorse && !cl.isWaived {
 			r.addWorse(strict, fresh)
 		}
 	}

@@ -50,6 +50,8 @@ type claim struct {
 	cost    *Cost // nil for a check
 	isWorse bool
 	margin  uint64 // of a cost
+
+	isWaived bool // the new side may break the check
 }
 
 // claimsAbout returns the claims that the pairs could support, the most important first.
@@ -61,7 +63,7 @@ func claimsAbout(pairs []*Pair) (all []claim) {
 	}
 	for _, isWorse := range []bool{true, false} {
 		for i := range costs {
-			all = append(all, claim{costs[i].Name, &costs[i], isWorse, narrowMargin})
+			all = append(all, claim{measure: costs[i].Name, cost: &costs[i], isWorse: isWorse, margin: narrowMargin})
 		}
 	}
 	return all
@@ -78,6 +80,8 @@ func failedChecks(pairs ...*Pair) []string {
 
 func (c claim) verdict() Verdict {
 	switch {
+	case c.isWaived && c.isWorse:
+		return Waived
 	case c.cost == nil && c.isWorse:
 		return Broken
 	case c.cost == nil:

@@ -17,6 +17,7 @@ const (
 	Saves   Verdict = "saves"
 	Unclear Verdict = "unclear" // some runs differ, and it is not known whether the algorithms do
 	Costs   Verdict = "costs"
+	Waived  Verdict = "waived" // a check fails more often, and may
 	Broken  Verdict = "broken" // a check fails more often
 )
 
@@ -51,7 +52,7 @@ func (r *Row) setExample(p *Pair) {
 
 // SortRows puts what has got worse first.
 func SortRows(rows []Row) {
-	order := []Verdict{Broken, Costs, Unclear, Cured, Saves}
+	order := []Verdict{Broken, Waived, Costs, Unclear, Cured, Saves}
 	slices.SortStableFunc(rows, func(a, b Row) int {
 		return slices.Index(order, a.Verdict) - slices.Index(order, b.Verdict)
 	})
@@ -101,10 +102,10 @@ func (r *Result) add(p *Pair) {
 // mergeRows leaves one row for each measure, and sorts the rows. A broken check outweighs a cure elsewhere, and a trend
 // a single scenario. A run without a verdict is no evidence of harm, so more of those only leave the result open.
 func (r *Result) mergeRows() {
-	order := []Verdict{Broken, Costs, Cured, Saves, Unclear}
+	order := []Verdict{Broken, Waived, Costs, Cured, Saves, Unclear}
 	weight := func(row Row) int {
-		if row.isTrend && row.Verdict != Broken {
-			return 1
+		if row.isTrend && row.Verdict != Broken && row.Verdict != Waived {
+			return 2*slices.Index(order, Waived) + 1
 		}
 		return 2 * slices.Index(order, row.Verdict)
 	}

@@ -102,8 +102,12 @@ func (r *Result) remarks() (all []string) {
 
 func (r *Result) conclusion() string {
 	cured, saves, costs := len(r.With(Cured)), len(r.With(Saves)), len(r.With(Costs))
-	counts := fmt.Sprintf("%d broken, %d cured, %s higher, %d lower; no other clear difference",
-		len(r.With(Broken)), cured, cli.Plural(costs, "cost"), saves)
+	broken, waived := fmt.Sprint(len(r.With(Broken)), " broken"), len(r.With(Waived))
+	if waived > 0 {
+		broken += fmt.Sprintf(", %d waived", waived)
+	}
+	counts := fmt.Sprintf("%s, %d cured, %s higher, %d lower; no other clear difference",
+		broken, cured, cli.Plural(costs, "cost"), saves)
 	switch outcome := r.Outcome(); {
 	case outcome == cli.Violated:
 		return "worse: " + counts
@@ -113,7 +117,7 @@ func (r *Result) conclusion() string {
 		return "no verdict: no run of the new side has decided all properties"
 	case cured > 0:
 		return "better: " + counts
-	case saves+costs > 0:
+	case saves+costs+waived > 0:
 		return counts
 	case r.Differ > 0:
 		return "no clear difference: a shifted schedule can explain the runs that differ"
@@ -209,13 +213,10 @@ func (r *Result) Markdown() string {
 	return text + strings.Join(append(remarks[:len(remarks)-1], r.scope()+"."), "\n\n") + "\n"
 }
 
-// IsWorse reports whether the new side fails a check that the old side passes.
-func (p *Pair) IsWorse() bool { return p.Broken() != "" }
-
-// Broken returns the first check that the new side fails and the old side passes, or "".
-func (p *Pair) Broken() string {
+// Broken returns the first check that the new side fails and the old side passes, except the waived ones, or "".
+func (p *Pair) Broken(waived ...string) string {
 	for _, check := range failedChecks(p) {
-		if p.New.Fails(check) && p.Old.Passes(check) {
+		if p.New.Fails(check) && p.Old.Passes(check) && !slices.Contains(waived, check) {
 			return check
 		}
 	}

@@ -48,7 +48,8 @@ func (s CostSearch) Run(ctx context.Context) (*Worst, error) {
 	c := newComparison(Config{Old: s.Old, New: s.New, Budget: s.Budget*3/4 + 1})
 	var records []*record
 	for i := range costs {
-		records = append(records, &record{claim: claim{costs[i].Name, &costs[i], true, narrowMargin}})
+		rises := claim{measure: costs[i].Name, cost: &costs[i], isWorse: true, margin: narrowMargin}
+		records = append(records, &record{claim: rises})
 	}
 	w := &Worst{}
 	if err := s.climb(ctx, c, records, w); !errors.Is(err, errBudget) {
