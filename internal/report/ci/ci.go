@@ -171,6 +171,9 @@ func (r *Report) counts() map[Status]int {
 // Failed reports whether the report should fail a CI job.
 func (r *Report) Failed() bool { return r.Exit != 0 || r.hasFailedCase() || r.hasErrorNotice() }
 
+// HasPassed reports whether the report may say so. Its counts do not, since known findings do not fail it.
+func (r *Report) HasPassed() bool { return !r.Failed() && !r.Tolerates }
+
 func (r *Report) hasFailedCase() bool {
 	return slices.ContainsFunc(r.Cases, func(c Case) bool { return c.Status.Failed() })
 }

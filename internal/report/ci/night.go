@@ -18,6 +18,10 @@ type Night struct {
 	Items    []NightItem
 	Advice   []NightAdvice
 
+	// Reach is a sentence about the changed statements that a green night has executed, and Unreached lists the others,
+	// laid out for a terminal. Either may be empty.
+	Reach, Unreached string
+
 	RunURL, FilesURL string // empty outside of CI
 	Fetch            string // the command that downloads the files; may be empty
 }
@@ -58,6 +62,12 @@ func (n *Night) Markdown() string {
 		fmt.Fprintf(&b, " See [the run](%s) and [its files](%s).", run, cmp.Or(files, run))
 	}
 	b.WriteString("\n\n")
+	if n.Reach != "" {
+		b.WriteString(text(n.Reach) + "\n\n")
+	}
+	if n.Unreached != "" {
+		b.WriteString(codeBlock("text", truncate(n.Unreached, planMax)))
+	}
 	notes, items, rest := n.shown()
 	for _, note := range notes {
 		fmt.Fprintf(&b, "> %s\n\n", text(note))
@@ -95,6 +105,9 @@ func (n *Night) Text(width int) string {
 	notes, items, rest := n.shown()
 	for _, line := range append([]string{"Result: " + n.Headline + ".", n.Ran}, notes...) {
 		b.WriteString(cli.Hang(cli.Printable(line), width, 0))
+	}
+	if n.Reach != "" {
+		b.WriteString(cli.Hang(cli.Printable(n.Reach), width, 0) + n.Unreached)
 	}
 	for _, item := range items {
 		b.WriteString("\n" + cli.Hang(cli.Printable(item.Label+": "+item.Title+". "+item.Origin), width, 2))

@@ -57,7 +57,11 @@ func Summary(r *Report) string {
 	if r.Night != nil {
 		w.add(r.Night.Markdown() + "### Details\n\n")
 	} else {
-		w.add(fmt.Sprintf("## %s %s: %s\n\n", mark, escapeMarkdown(r.Tool), r.Outcome()))
+		outcome := r.Outcome()
+		if r.HasPassed() && r.Seeds > 0 && !r.Tests { // A green campaign counts only its known findings.
+			outcome = "passed, " + outcome
+		}
+		w.add(fmt.Sprintf("## %s %s: %s\n\n", mark, escapeMarkdown(r.Tool), outcome))
 	}
 	for i, n := range r.AllNotices() {
 		if i == rowsMax || !w.add(fmt.Sprintf("> %s\n\n", escapeMarkdown(n.Text))) {

@@ -41,9 +41,10 @@ func TestSummaryExplainsFailuresAndFoldsTheRest(t *testing.T) {
 
 func TestSummaryWithNothingToShowIsOnlyAHeading(t *testing.T) {
 	for want, r := range map[string]Report{
-		"## ✅ gyre: nothing is violated\n\n": {Cases: []Case{{Status: Holds}}},
-		"## ✅ gyre: no test was run\n\n":     {Tests: true},
-		"## ✅ gyre: 1 passed\n\n":            {Tests: true, Cases: []Case{{Exhaustive: &Exhaustive{Complete: true}}}},
+		"## ✅ gyre: nothing is violated\n\n":         {Cases: []Case{{Status: Holds}}},
+		"## ✅ gyre: passed, nothing is violated\n\n": {Seeds: 5},
+		"## ✅ gyre: no test was run\n\n":             {Tests: true},
+		"## ✅ gyre: 1 passed\n\n":                    {Tests: true, Cases: []Case{{Exhaustive: &Exhaustive{Complete: true}}}},
 	} {
 		r.Tool = "gyre"
 		if got := Summary(&r); got != want {

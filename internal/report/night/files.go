@@ -85,14 +85,11 @@ func (m *merge) gather() {
 	for _, root := range m.Shards {
 		m.copyFrom(root, ".", true)
 	}
-	var journals, versions []string
+	var versions []string
 	for _, s := range m.shards {
 		versions = append(versions, s.Versions...)
-		if s.journal != "" {
-			journals = append(journals, s.journal)
-		}
 	}
-	if err := m.subjects.Conclude(journals, found); err != nil {
+	if err := m.subjects.Conclude(m.journals(), found); err != nil {
 		m.problem(campaign.Problem{
 			Outcome: cli.BadUsage, Detail: err.Error(),
 			Reason: "the rates of the shards cannot be compared", Remedy: "Check the directories of --known.",

@@ -21,6 +21,7 @@ import (
 	"time"
 
 	"gyre/internal/campaign"
+	"gyre/internal/campaign/reach"
 	"gyre/internal/cli"
 	"gyre/internal/finding"
 	"gyre/internal/redact"
@@ -67,6 +68,9 @@ type Subjects interface {
 	Conclude(journals []string, dir string) error
 	// Replay replays the files, and the regression tests that are known.
 	Replay(paths []string, blames Blames) (*ci.Report, cli.Outcome)
+	// Reach returns which statements that have changed since a commit the shards with these journals have reached, or
+	// nil if there are none. found has their findings. An error is a clause.
+	Reach(journals []string, found, since string) (*reach.Report, error)
 }
 
 // Blames is what a replay needs to find the edits that cause its failures.
@@ -118,6 +122,7 @@ func Merge(c Config, subjects Subjects, report *ci.Report) (cli.Outcome, error) 
 	m.next.LastGreen = m.past.LastGreen
 	if report.Night.Outcome == cli.Holds {
 		m.next.LastGreen = m.Commit
+		report.Night.Reach, report.Night.Unreached = m.reach()
 	}
 	return report.Night.Outcome, m.write()
 }

@@ -3,6 +3,7 @@ package night
 import (
 	"cmp"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"os"
 	"path/filepath"
@@ -11,6 +12,7 @@ import (
 	"time"
 
 	"gyre/internal/campaign"
+	"gyre/internal/campaign/reach"
 	"gyre/internal/cli"
 	"gyre/internal/finding"
 	"gyre/internal/report/ci"
@@ -25,6 +27,8 @@ func (fake) ReadJournal(string) (Journal, error) {
 }
 
 func (fake) Conclude([]string, string) error { return nil }
+
+func (fake) Reach([]string, string, string) (*reach.Report, error) { return nil, nil }
 
 func (fake) Load(path, _ string) (*File, error) {
 	if filepath.Ext(path) != ".bug" {
@@ -126,11 +130,11 @@ func TestOnlyAResultClosesAFinding(t *testing.T) {
 		want  string
 	}{
 		{"crash", "no verdict, 1 open"},
-		{finding.Fixed, "1 shard found nothing new, 1 fixed"},
-		{finding.Fixed, "1 shard found nothing new"},
+		{finding.Fixed, "passed, 1 shard found nothing new, 1 fixed"},
+		{finding.Fixed, "passed, 1 shard found nothing new"},
 		{"", "1 back"},
-		{finding.Known, "1 shard found nothing new, 1 known"},
-		{finding.Known, "1 shard found nothing new"},
+		{finding.Known, "passed, 1 shard found nothing new, 1 known"},
+		{finding.Known, "passed, 1 shard found nothing new"},
 	} {
 		var n *ci.Night
 		dir, n = mergeOn(t, 2+day, dir, fake{"a": step.state})
@@ -191,7 +195,7 @@ func TestOverviewHasTheCausesOfTheShards(t *testing.T) {
 		check.Equal(t, want, strings.Contains(report.Night.Text(200), want), true)
 	}
 	_, n := mergeOn(t, 2, c.Out, states)
-	check.Equal(t, "after the fix", n.Headline, "1 shard found nothing new, 2 fixed")
+	check.Equal(t, "after the fix", n.Headline, "passed, 1 shard found nothing new, 2 fixed")
 }
 
 func TestProblemKeepsItsNameReasonAndRemedy(t *testing.T) {
@@ -224,6 +228,56 @@ func TestReplayGetsTheCommitOfTheLastGreenNight(t *testing.T) {
 		_, err := Merge(config, lastGreen{fake{"a": c.state}, &got}, new(ci.Report))
 		check.Must(t, err)
 		check.Equal(t, fmt.Sprint("night ", day), got, c.want)
+		earlier = out
+	}
+}
+
+// reaching is a subject with a fixed result of Reach. It records the commit that it is asked about.
+type reaching struct {
+	fake
+	report *reach.Report
+	err    error
+	since  *string
+}
+
+func (s reaching) Reach(_ []string, _, since string) (*reach.Report, error) {
+	*s.since = since
+	return s.report, s.err
+}
+
+func TestGreenNightSaysWhatItHasNotReachedSinceTheLastGreenOne(t *testing.T) {
+	missed := &reach.Report{Changed: 3, Unreached: []reach.Statement{{File: "run.go", Line: 7, Code: "r.retry()"}}}
+	earlier := ""
+	for day, c := range []struct {
+		subject     reaching
+		isRed       bool
+		since, want string
+	}{
+		{want: "is not known: no earlier green night"},
+		{since: "c0", want: "No statement of the model has changed"},
+		{isRed: true, want: "1 new"},
+		{subject: reaching{report: missed}, since: "c1", want: "1 of 3 changed statements: run.go:7 r.retry()"},
+		{subject: reaching{report: &reach.Report{Changed: 3}}, since: "c3", want: "have reached every statement"},
+		{subject: reaching{err: errors.New("no history")}, since: "c4", want: "is not known: no history"},
+		{subject: reaching{report: &reach.Report{Err: errors.New("no go")}}, since: "c5", want: "is not known: no go"},
+	} {
+		shard, out, since, report := t.TempDir(), t.TempDir(), "", new(ci.Report)
+		write(t, shard+"/found/campaign.journal", "")
+		c.subject.since, c.subject.fake = &since, fake{"a": finding.Fixed}
+		if c.isRed {
+			write(t, shard+"/found/0.bug", "a")
+			c.subject.fake = nil
+		}
+		config := Config{Shards: []string{shard}, Earlier: earlier, Out: out, Commit: fmt.Sprint("c", day)}
+		_, err := Merge(config, c.subject, report)
+		check.Must(t, err)
+		check.Equal(t, fmt.Sprint("the base of night ", day), since, c.since)
+		for _, text := range []string{ci.Summary(report), report.Night.Text(80)} {
+			text = strings.Join(strings.Fields(text), " ")
+			if !strings.Contains(text, c.want) || strings.Contains(text, ": passed, ") == c.isRed {
+				t.Errorf("night %d: want %q in %s", day, c.want, text)
+			}
+		}
 		earlier = out
 	}
 }

@@ -55,8 +55,7 @@ func describeProblem(c ci.Case) string {
 // advice returns the ways to a green night that need no fix. They are for the model, whose shards have journals.
 func (m *merge) advice() []ci.NightAdvice {
 	isCarried := func(e entry) bool { return e.isOpen() && slices.Contains(m.next.Files, foundDir+"/"+e.File) }
-	if m.Corpus == "" || !slices.ContainsFunc(m.next.Findings, isCarried) ||
-		!slices.ContainsFunc(m.shards, func(s shard) bool { return s.journal != "" }) {
+	if m.Corpus == "" || !slices.ContainsFunc(m.next.Findings, isCarried) || m.journals() == nil {
 		return nil
 	}
 	corpus, found := cli.Quote(m.Corpus), cli.Quote(filepath.Join(m.Out, foundDir))
@@ -74,7 +73,7 @@ func (m *merge) headline(outcome cli.Outcome, hasProblems bool) string {
 	var parts []string
 	switch {
 	case outcome == cli.Holds:
-		parts = append(parts, cli.Plural(len(m.shards), "shard")+" found nothing new")
+		parts = append(parts, "passed", cli.Plural(len(m.shards), "shard")+" found nothing new")
 	case hasProblems:
 		parts = append(parts, "no verdict")
 	}

@@ -105,6 +105,16 @@ func (m *merge) shardsAmong(paths []string) (shards []shard) {
 	return shards
 }
 
+// journals returns the paths of the journals that can be read. Only the shards of the model have one.
+func (m *merge) journals() (paths []string) {
+	for _, s := range m.shards {
+		if s.journal != "" {
+			paths = append(paths, s.journal)
+		}
+	}
+	return paths
+}
+
 // number parses the digits that a pattern has matched. Without any, it returns 1.
 func number(digits string) int {
 	n, _ := strconv.Atoi(digits)

@@ -70,3 +70,18 @@ func TestCauseHasAPictureWithItsDecidingStep(t *testing.T) {
 		t.Errorf("the picture is missing, or hidden among the details:\n%s", &html)
 	}
 }
+
+func TestOnlyAGreenPageSaysThatItHasPassed(t *testing.T) {
+	known := []ci.Case{{Status: ci.Known}}
+	for want, report := range map[string]*ci.Report{
+		"Passed: nothing is violated":           {},
+		"Passed. Findings: 1 known":             {Cases: known},
+		"Findings: 1 new":                       {Cases: []ci.Case{{Status: ci.New}}},
+		"Findings: the command failed, 1 known": {Cases: known, Exit: 3},
+	} {
+		var html strings.Builder
+		if err := WriteCases(&html, &Cases{Report: report}); err != nil || !strings.Contains(html.String(), "<h1>"+want+"<") {
+			t.Errorf("the heading is not %q: %v", want, err)
+		}
+	}
+}

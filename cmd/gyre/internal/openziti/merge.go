@@ -1,17 +1,23 @@
 package openziti
 
 import (
+	"context"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"os"
 	"path/filepath"
+	"runtime"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/spf13/cobra"
 
+	"gyre/internal/campaign/reach"
 	"gyre/internal/cli"
 	"gyre/internal/finding"
+	"gyre/internal/gitbase"
 	"gyre/internal/report/night"
 	"gyre/internal/textfile"
 	"gyre/internal/ziti/campaign/corpus"
@@ -66,6 +72,27 @@ func CompareShards(cmd *cobra.Command, dirs, known []string, into string) error 
 		fmt.Fprintf(cmd.OutOrStdout(), "%s has risen in the sum of the shards (%s): %s\n", r.Sign(), r.Rises[0], r.File)
 	}
 	return nil
+}
+
+// reachTime limits ReachOfShards with its build, which takes minutes with a cold cache.
+const reachTime = 10 * time.Minute
+
+// ReachOfShards returns which statements of the model that have changed since a commit the shards with these journals
+// have reached. It returns nil if there are none. found has their findings.
+func ReachOfShards(ctx context.Context, journals, known []string, found, since string) (*reach.Report, error) {
+	ctx, cancel := context.WithTimeoutCause(ctx, reachTime, fmt.Errorf("measuring that takes over %v", reachTime))
+	defer cancel()
+	base, err := gitbase.Find(ctx, since)
+	if err != nil {
+		return nil, errors.New("git does not find that commit here (a shallow clone must fetch the history)")
+	}
+	defer base.Close()
+	b, err := readBaseline("", known)
+	if err != nil {
+		return nil, err
+	}
+	config := fuzz.Config{Baseline: b, Known: known, Corpus: found, Workers: runtime.GOMAXPROCS(0)}
+	return fuzz.ReachOfShards(ctx, config, journals, base)
 }
 
 // ReadJournal returns the progress of a shard.

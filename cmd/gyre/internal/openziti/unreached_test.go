@@ -26,3 +26,19 @@ func TestGreenCampaignNamesTheReleaseThatExecutesWhatItHasNotReached(t *testing.
 		}
 	}
 }
+
+func TestGreenNightListsWhatItHasNotReachedSinceTheLastOne(t *testing.T) {
+	longtest.AtNight(t, "it builds Gyre with counters of coverage")
+	enterCopy(t, `inHEAD model/hosting/loop/run.go grep -vF 'r.evaluateEstablish()'
+		inHEAD model/hosting/sessions/establish.go grep -vF 'f.firstAttemptAt = r.env.Now()'`)
+	t.Setenv("GYRE_BASE", "none")
+	shards, first, second := t.TempDir(), t.TempDir(), t.TempDir()
+	for _, shard := range []string{"1", "2"} {
+		expectOutput(t, []string{"fuzz", "-a", "reference,ziti-fixed", "--seeds", "1..6", "--shard", shard + "/2",
+			"--baseline", "none", "--corpus", shards + "/" + shard + "/found"}, 0)
+	}
+	expectOutput(t, []string{"corpus", "merge", "--out", first, shards}, 0, "Result: passed", "is not known")
+	expectOutput(t, []string{"corpus", "merge", "--out", second, "--earlier", first, shards}, 0, "Result: passed",
+		"No run has reached 1 of ", "f.firstAttemptAt = r.env.Now()")
+	expectFileHas(t, second+"/summary.md", "f.firstAttemptAt = r.env.Now()")
+}

@@ -14,6 +14,7 @@ import (
 	"gyre/cmd/gyre/internal/command"
 	"gyre/cmd/gyre/internal/openziti"
 	"gyre/cmd/gyre/internal/programs"
+	"gyre/internal/campaign/reach"
 	"gyre/internal/cli"
 	"gyre/internal/finding"
 	"gyre/internal/gitbase"
@@ -133,6 +134,10 @@ func (n nightSubjects) Conclude(journals []string, dir string) error {
 		return nil
 	}
 	return openziti.CompareShards(n.cmd, journals, n.known, dir)
+}
+
+func (n nightSubjects) Reach(journals []string, found, since string) (*reach.Report, error) {
+	return openziti.ReachOfShards(n.cmd.Context(), journals, n.known, found, since)
 }
 
 func (nightSubjects) Load(path, to string) (*night.File, error) {

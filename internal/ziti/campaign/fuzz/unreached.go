@@ -109,10 +109,7 @@ func (x *repetition) program() string { return filepath.Join(x.temp, "gyre.exe")
 // the go command suffice, since the model never waits, nor panics in a campaign that passes.
 func (x *repetition) Repeat(ctx context.Context, changed []reach.Statement) iter.Seq2[reach.Coverage, error] {
 	return func(yield func(reach.Coverage, error) bool) {
-		// Only a main package that has counters itself writes any.
-		_, err := x.goIn(ctx, x.root, "build", "-buildvcs=false", "-ldflags=-s -w", "-covermode=set",
-			"-coverpkg=./cmd/gyre,"+strings.Join(reach.PackagesOf(changed), ","), "-o", x.program(), "./cmd/gyre")
-		if err != nil {
+		if err := x.build(ctx, changed); err != nil {
 			yield(reach.Coverage{}, err)
 			return
 		}
@@ -121,6 +118,14 @@ func (x *repetition) Repeat(ctx context.Context, changed []reach.Statement) iter
 		}
 		yield(x.run(ctx, x.config, x.result.Seeds, repeatTime, x.savedRuns()...))
 	}
+}
+
+// build builds the program, with counters in the packages of the statements.
+func (x *repetition) build(ctx context.Context, changed []reach.Statement) error {
+	// Only a main package that has counters itself writes any.
+	_, err := x.goIn(ctx, x.root, "build", "-buildvcs=false", "-ldflags=-s -w", "-covermode=set",
+		"-coverpkg=./cmd/gyre,"+strings.Join(reach.PackagesOf(changed), ","), "-o", x.program(), "./cmd/gyre")
+	return err
 }
 
 // savedRuns returns the flags with which a campaign also makes the other runs of this one: the regression tests, and

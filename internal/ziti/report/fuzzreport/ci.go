@@ -17,6 +17,7 @@ import (
 // CI adds the result of a campaign to a CI report and returns it. There is a case for each finding, and a passing case
 // for each property that no run of an algorithm violated. The campaign's statistics follow.
 func CI(report *ci.Report, r *fuzz.Result, c *fuzz.Config) *ci.Report {
+	report.Seeds = r.Seeds
 	add := func(failure ci.Case, cause string) {
 		failure.SetFinding(r.Lookup(cause))
 		report.Cases = append(report.Cases, failure)
