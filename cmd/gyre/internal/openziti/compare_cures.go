@@ -26,7 +26,7 @@ type cure struct {
 	New       uint64 `json:"new"`
 	Runs      int    `json:"runs"`
 	Undecided int    `json:"undecided"`
-	// Smallest is the run with the fewest steps among those that New counts.
+	// Smallest is the run with the fewest steps, nodes and services among those that New counts.
 	Smallest *failingRun `json:"smallest,omitempty"`
 
 	// Scenario is the example of the cure. It passes with PassesWith more terminators. Larger is its smallest form that
@@ -81,11 +81,12 @@ func findCures(
 }
 
 func smallestFirst(a, b *compare.Pair) int {
-	steps := func(p *compare.Pair) int {
+	size := func(p *compare.Pair) int {
 		scenario, _ := p.Case.Plan() // Both sides have run it.
-		return len(scenario.Steps)
+		names := scenario.Names()
+		return len(scenario.Steps) + len(names.Nodes) + len(names.Services)
 	}
-	return cmp.Or(cmp.Compare(steps(a), steps(b)), cmp.Compare(a.New.Events, b.New.Events))
+	return cmp.Or(cmp.Compare(size(a), size(b)), cmp.Compare(a.New.Events, b.New.Events))
 }
 
 // The limits of the runs of larger scenarios.

@@ -38,7 +38,7 @@ func TestCureSaysWhereTheCheckStillFails(t *testing.T) {
 	const web = "service web on rtr1"
 	cured := &compare.Pair{Case: caseOf(t, "lost", web), Old: failing, New: passing}
 	others := []*compare.Pair{
-		{Case: caseOf(t, "long", web+"\n10s touch web\n20s touch web"), Old: failing, New: failing},
+		{Case: caseOf(t, "wide", web+"\nservices 9 on rtr1"), Old: failing, New: failing},
 		{Case: caseOf(t, "short", web+"\n10s touch web"), Old: failing, New: failing},
 		{Case: caseOf(t, "cut", web), Old: failing},
 	}
