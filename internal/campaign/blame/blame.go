@@ -10,14 +10,15 @@
 //   - On fresh seeds, the set fails clearly more often than the base, and than each of its parts that builds. A
 //     harmless edit can shift a schedule onto an old bug, and would otherwise take the blame.
 //
-// If the failure is committed, its commit is found first; see commits.go.
+// If the failure is committed, its commit is found first; see commits.go. Hunks that are guilty of one failure are
+// blamed for another if reverting them cures that too; see cure.go.
 //
 // The experiment runs after a campaign has reached its verdict, and only sets [finding.Finding.Blame].
 package blame
 
 import (
+	"cmp"
 	"context"
-	"errors"
 	"fmt"
 	"os"
 	"slices"
@@ -78,6 +79,11 @@ type Experiment struct {
 	CasesOf func(f *finding.Finding) []Case
 	// Role says what becomes of the hunks of a file. If it is nil, all are suspects.
 	Role func(c *gitbase.Change, f *gitbase.File) Role
+	// IgnoresLayout says that no run depends on the comments of Go files, or on where in its package a declaration is.
+	// Versions that differ only in that are built once.
+	IgnoresLayout bool
+	// Found, which may be nil, receives each set of guilty hunks as soon as it is confirmed, without its Event.
+	Found func(b *finding.Blame)
 	// Dir is the directory to which the paths of hunks are relative. If it is empty, that is the working directory.
 	Dir string
 	// Progress, which may be nil, receives a line once a second. Its parts are two spaces apart, as for cli.Live.
@@ -91,6 +97,10 @@ type Experiment struct {
 	change  func() *change // since Base
 	history func() *history
 	step    atomic.Pointer[string] // what it is doing
+
+	digests   map[*gitbase.Subset]string
+	versions  map[string]*gitbase.Subset // the subset that is built for each digest
+	solutions []*solution                // so far
 }
 
 // A Role is the part that a file has in an experiment.
@@ -122,6 +132,7 @@ func (e *Experiment) Run(ctx context.Context, findings []finding.Finding) {
 	defer cancel()
 	defer e.discardRecordsIfDone(ctx)
 	defer e.reportProgress()()
+	e.digests, e.versions = map[*gitbase.Subset]string{}, map[string]*gitbase.Subset{}
 	e.history = sync.OnceValue(func() *history { return e.readHistory(ctx) })
 	e.change = sync.OnceValue(func() *change {
 		base, err := e.Base(ctx)
@@ -133,7 +144,7 @@ func (e *Experiment) Run(ctx context.Context, findings []finding.Finding) {
 	for _, f := range findings {
 		e.saved = append(e.saved, f.Files...)
 	}
-	tried, all := 0, make([][]Case, len(findings))
+	inquiries := make([][]*inquiry, len(findings))
 	for i := range findings {
 		f := &findings[i]
 		if !f.Fails {
@@ -146,27 +157,47 @@ func (e *Experiment) Run(ctx context.Context, findings []finding.Finding) {
 			f.Blame = located
 		case err != nil:
 			f.Blame = &finding.Blame{Inconclusive: err.Error()}
-		case tried == maxFindings:
-			f.Blame = &finding.Blame{Inconclusive: fmt.Sprintf("only the first %d findings get an experiment", maxFindings)}
 		default:
-			tried++
-			f.Blame, all[i] = e.blame(ctx, cases[0], i+1), cases
+			for _, c := range cases {
+				inquiries[i] = append(inquiries[i], &inquiry{e: e, ctx: ctx, c: c, finding: i + 1})
+			}
 		}
 	}
-	// One finding with many failures must not take the time of the others.
-	for i, cases := range all {
-		if len(cases) < 2 {
+	runAll(slices.DeleteFunc(slices.Clone(inquiries), func(all []*inquiry) bool { return all == nil }))
+	for i, all := range inquiries {
+		var results []finding.NamedBlame
+		for _, q := range all {
+			results = append(results, finding.NamedBlame{Name: q.c.Name(), Blame: q.result})
+		}
+		findings[i].Blame = cmp.Or(finding.JoinBlames(results), findings[i].Blame)
+	}
+}
+
+// runAll makes the inquiries of some findings. Each finding gets its first one before any gets its second, so that one
+// with many failures does not take the time of the others.
+func runAll(findings [][]*inquiry) {
+	var begun, later []*inquiry
+	searches := 0
+	for _, all := range findings {
+		switch q := all[0]; {
+		case q.tryCure():
+		case searches == maxFindings:
+			q.result = &finding.Blame{Inconclusive: fmt.Sprintf("only the first %d findings get an experiment", maxFindings)}
+			begun = append(begun, q)
 			continue
+		default:
+			searches++
+			q.search()
 		}
-		results := []finding.NamedBlame{{Name: cases[0].Name(), Blame: findings[i].Blame}}
-		for _, c := range cases[1:] {
-			result := finding.NamedBlame{Name: c.Name()}
-			if len(results) < maxCases {
-				result.Blame = e.blame(ctx, c, i+1)
-			}
-			results = append(results, result)
+		begun, later = append(begun, all[0]), append(later, all[1:min(len(all), maxCases)]...)
+	}
+	for _, q := range later {
+		if !q.tryCure() {
+			q.search()
 		}
-		findings[i].Blame = finding.JoinBlames(results)
+	}
+	for _, q := range append(begun, later...) { // A later failure may have shown the cause of an earlier one.
+		q.tryCure()
 	}
 }
 
@@ -197,55 +228,6 @@ func (e *Experiment) locate(cases []Case) *finding.Blame {
 	b.Evidence = fmt.Sprintf("To test the hunks of the change too, set %s=5m.", LimitVariable)
 	return b
 }
-
-// blame makes the experiment for a case of the n-th finding.
-func (e *Experiment) blame(ctx context.Context, c Case, n int) *finding.Blame {
-	var last *search
-	var older olderError
-	open := func(ch *change) *search {
-		last = &search{change: ch, c: c, ctx: ctx, isCommitted: older.certain, trials: map[*gitbase.Subset]*trial{}}
-		last.budget, last.record = e.budget, e.openRecord(ch.commit, c)
-		last.progress = func(step string) { e.step.Store(new(fmt.Sprintf("finding %d: %s", n, step))) }
-		return last
-	}
-	b := &finding.Blame{Base: e.change().commit}
-	err := e.change().err
-	if err == nil {
-		err = open(e.change()).run(b, e.Dir)
-	}
-	if errors.As(err, &older) && e.Since != nil && ctx.Err() == nil {
-		h, first := e.history(), err
-		if err = h.err; err == nil {
-			err = (&bisection{history: h, open: open, e: e, ctx: ctx, outcomes: map[int]rerun.Outcome{}}).run(b)
-		}
-		switch isUnchanged := errors.Is(err, errUnchanged); {
-		case isUnchanged && !older.certain:
-			err = first
-		case err != nil && !isUnchanged && (h.err != nil || !errors.Is(first, errUnchanged)):
-			err = fmt.Errorf("%s, and %w", first.Error(), err)
-		}
-	}
-	switch {
-	case err == nil:
-	case errors.Is(context.Cause(ctx), context.Canceled):
-		b.Inconclusive = "the experiment was interrupted" + last.progressSoFar(e.Dir) + e.howToGoOn()
-	case ctx.Err() != nil:
-		b.Inconclusive = context.Cause(ctx).Error() + last.progressSoFar(e.Dir) + e.howToGoOn()
-	default:
-		b.Inconclusive, b.Old = err.Error(), errors.As(err, &older) && older.certain
-	}
-	return b
-}
-
-// An olderError says that the cause of a failure may be older than a base.
-type olderError struct {
-	error
-	certain bool // no edit since the base is needed for it
-}
-
-func (e olderError) Unwrap() error { return e.error }
-
-var errUnchanged = errors.New("the code has not changed")
 
 // reportProgress calls e.Progress once a second, until the returned function is called.
 func (e *Experiment) reportProgress() (stop func()) {

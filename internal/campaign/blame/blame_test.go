@@ -40,8 +40,8 @@ type fake struct {
 	panics func(code string) bool // in every run
 	other  func(code string) int  // like rate, for another failure in the other seeds
 	before func(ctx context.Context)
-	built  map[*gitbase.Subset]bool
-	around int // the calls of Around
+	built  map[*gitbase.Subset]bool // whether each build has succeeded
+	around int                      // the calls of Around
 
 	key     string        // if it is empty, no other case has the same
 	runWork time.Duration // of a replay or a seed
@@ -61,22 +61,33 @@ func (*fake) Import(path string) (*types.Package, error) {
 }
 
 func (c *fake) Build(ctx context.Context, s *gitbase.Subset) (rerun.Version, error) {
-	c.built[s] = true
+	c.built[s] = false
 	if c.before != nil {
 		c.before(ctx)
 	}
-	fset, code := token.NewFileSet(), ""
-	var files []*ast.File
+	paths, err := filepath.Glob("*.go")
+	texts := map[string][]byte{}
+	for _, path := range paths {
+		texts[path], _ = os.ReadFile(path) // The parser misses the text.
+	}
+	for _, f := range s.Change.Files {
+		delete(texts, f.NewPath)
+	}
 	for _, f := range s.Change.Files {
 		if path, text := s.File(f); strings.HasSuffix(path, ".go") {
-			parsed, err := parser.ParseFile(fset, path, text, 0)
-			if err != nil {
-				return nil, err
-			}
-			files, code = append(files, parsed), code+string(text)
+			texts[path] = text
 		}
 	}
-	_, err := (&types.Config{Importer: c}).Check("p", fset, files, nil)
+	fset, code := token.NewFileSet(), ""
+	var files []*ast.File
+	for path, text := range texts {
+		parsed, parseErr := parser.ParseFile(fset, path, text, 0)
+		files, code, err = append(files, parsed), code+string(text), errors.Join(err, parseErr)
+	}
+	if err == nil {
+		_, err = (&types.Config{Importer: c}).Check("p", fset, files, nil)
+	}
+	c.built[s] = err == nil
 	return fakeVersion{c, code}, err
 }
 
@@ -388,7 +399,7 @@ func TestBuildsGrowWithTheLogarithmOfTheChangeAndAreSharedByFindings(t *testing.
 	if b := findings[2].Blame; b.Key() != "p.go:20 in f3" || b.Of != 127 || findings[1].Blame != nil {
 		t.Errorf("got %v and %v", findings[1].Blame, b)
 	}
-	if len(first.built) > 3+2*7 || len(second.built) != 4 || first.around != 2 {
+	if len(first.built) > 3+2*7 || len(second.built) != 2 || first.around != 2 {
 		t.Errorf("got %d and %d builds, and %d searches", len(first.built), len(second.built), first.around)
 	}
 }
@@ -543,7 +554,7 @@ func TestFailureOfAnUnchangedCheckoutIsOldIfTheOldCodeHasIt(t *testing.T) {
 	var steps []string
 	c.before = func(context.Context) { steps = append(steps, *e.step.Load()) }
 	e.Run(t.Context(), findings)
-	if b := findings[0].Blame; !b.Old || !strings.HasPrefix(steps[0], "finding 1: commit ") {
+	if b := findings[0].Blame; !b.Old || !strings.HasPrefix(steps[len(steps)-1], "finding 1: commit ") {
 		t.Errorf("got %v after %q", b, steps)
 	}
 }

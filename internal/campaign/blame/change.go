@@ -28,12 +28,16 @@ func union(sets ...set) set {
 // A change is the difference between the working tree and one base, with what its searches share.
 type change struct {
 	*gitbase.Change
+	e      *Experiment
 	commit string // a word may follow, if the base is not simply that commit
 	err    error  // why nothing else is known
 
 	hunks           []*gitbase.Hunk // those that are no fixtures
 	suspects, tests set
 	links           *links
+
+	hasLaterEdits bool    // as in gitbase.Reverted
+	baseDistance  *uint64 // nil until it is needed; see distance
 
 	subsets map[string]*gitbase.Subset
 	guilty  []set // the sets that have been blamed for earlier findings
@@ -51,18 +55,23 @@ func (e *Experiment) roleOf(c *gitbase.Change, f *gitbase.File) Role {
 	return e.Role(c, f)
 }
 
+// isFixture reports whether a file has that role, or is the file of a finding.
+func (e *Experiment) isFixture(c *gitbase.Change, f *gitbase.File) bool {
+	isSaved := func(path string) bool { return finding.SameFile(path, c.Abs(f.Path())) }
+	return e.roleOf(c, f) == Fixture || slices.ContainsFunc(e.saved, isSaved)
+}
+
 // newChange sorts the hunks of a change by their roles, unless err says that it could not be read.
 func (e *Experiment) newChange(commit string, read *gitbase.Change, err error) *change {
-	c := &change{Change: read, commit: commit, err: err, subsets: map[string]*gitbase.Subset{}}
+	c := &change{Change: read, e: e, commit: commit, err: err, subsets: map[string]*gitbase.Subset{}}
 	if err != nil {
 		return c
 	}
 	for _, f := range c.Files {
-		role := e.roleOf(c.Change, f)
-		isSaved := func(path string) bool { return finding.SameFile(path, c.Abs(f.Path())) }
-		if role == Fixture || slices.ContainsFunc(e.saved, isSaved) {
+		if e.isFixture(c.Change, f) {
 			continue
 		}
+		role := e.roleOf(c.Change, f)
 		for _, h := range f.Hunks {
 			if role == Test {
 				c.tests = append(c.tests, len(c.hunks))

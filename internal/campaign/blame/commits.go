@@ -12,204 +12,294 @@ import (
 	"gyre/internal/gitbase"
 )
 
-// This file finds the commit that has brought a failure, as git bisect does. Its hunks are then sought in the working
-// tree, by reverting them there, so that their lines and their runs are those of today.
-
-// A history has the commits between a base and HEAD, with what the searches of all cases share.
-type history struct {
-	base *gitbase.Base
-	err  error // why nothing else is known
-	// commits has those that change a suspect or a test, newest first. The base comes last.
-	commits []gitbase.Commit
-	guilty  []int // the indexes of those that have been blamed
-
-	trees, reverts, since map[int]*change
-}
-
-func (e *Experiment) readHistory(ctx context.Context) *history {
-	h := &history{trees: map[int]*change{}, reverts: map[int]*change{}, since: map[int]*change{}}
-	h.base, h.err = e.Since(ctx)
-	if h.err != nil {
-		return h
-	}
-	h.commits, h.err = h.base.Later(ctx)
-	matters := func(path string) bool {
-		return e.roleOf(&gitbase.Change{Root: h.base.Root()}, &gitbase.File{NewPath: path}) != Fixture
-	}
-	h.commits = slices.DeleteFunc(h.commits, func(c gitbase.Commit) bool { return !slices.ContainsFunc(c.Paths, matters) })
-	h.commits = append(h.commits, gitbase.Commit{Hash: h.base.Commit})
-	return h
-}
-
-func once(cache map[int]*change, i int, read func() *change) *change {
-	if cache[i] == nil {
-		cache[i] = read()
-	}
-	return cache[i]
-}
+// This file finds the commit that has brought a failure. It narrows the suspects down as git bisect does, and reverts
+// the last ones in the working tree. The hunks are sought there, so that their lines and their runs are those of today.
 
 // A bisection looks for the guilty commit of one case.
 type bisection struct {
 	*history
-	open func(ch *change) *search
-	e    *Experiment
-	ctx  context.Context
+	*inquiry
 
-	outcomes map[int]rerun.Outcome
+	outcomes map[string]rerun.Outcome // by the hash of a commit
 	// onlyExact is as in a search. With freshSeeds, a commit passes only if those do too.
 	onlyExact, freshSeeds bool
+
+	left    []*commit // the suspects that the last attempt could not rule out
+	passing *commit   // the last one that has passed in that attempt, or nil
 }
 
-// maxSkipped is the number of commits without a result after which a bisection gives up. Beyond some age, no commit can
-// read today's scenarios.
-const maxSkipped = 8
+const (
+	// maxSkipped is the number of commits without a result after which a bisection gives up. Beyond some age, no commit
+	// can read today's scenarios.
+	maxSkipped = 8
+	// fewSuspects is the number of commits that take fewer builds if each is reverted, than with a further bisection.
+	fewSuspects = 3
+)
 
-// run fills in b, or returns a clause that says why no commit is blamed. HEAD is known to have the failure, or a cause
-// of it.
-func (s *bisection) run(b *finding.Blame) error {
-	oldest := len(s.commits) - 1
-	b.Base = s.base.Commit
-	if oldest == 0 {
-		return olderError{error: fmt.Errorf("%w since %.8s", errUnchanged, b.Base), certain: true}
+// errInnocent says that the failure does not depend on a commit, or that the experiment cannot show that it does.
+var errInnocent = errors.New("no single commit can be reverted so that it passes")
+
+// run returns the guilty commit with its hunks, or a clause that says why nothing is blamed. HEAD is known to have the
+// failure, or a cause of it. The base is built only if no commit is guilty, since that build may take the longest.
+func (s *bisection) run() (*solution, error) {
+	base := s.base.Commit
+	if len(s.suspects) == 0 {
+		return nil, olderError{error: fmt.Errorf("%w since %.8s", errUnchanged, base), certain: true}
 	}
-	for _, i := range s.guilty { // One mistake often has many findings.
-		if s.blameCommit(b, i) == nil {
-			return nil
+	found, err := s.attempt()
+	if err != nil && s.outcome(base) == rerun.Fail {
+		s.onlyExact, s.outcomes = true, map[string]rerun.Outcome{}
+		if s.outcome(base) == rerun.Fail {
+			return nil, s.whyBaseFails()
 		}
+		found, err = s.attempt()
 	}
-	if s.outcome(oldest) == rerun.Fail {
-		s.onlyExact, s.outcomes = true, map[int]rerun.Outcome{}
-		if s.outcome(oldest) == rerun.Fail {
-			return olderError{error: fmt.Errorf("%.8s fails too", b.Base), certain: true}
-		}
-	}
-	failing, passing := s.narrow(0, oldest)
-	err := s.blameRange(b, failing, passing)
 	// A harmless commit may have shifted the schedule, so that the saved case misses the bug in the earlier ones.
-	if older := (olderError{}); errors.As(err, &older) && !older.certain && !s.onlyExact {
-		s.freshSeeds, s.outcomes = true, map[int]rerun.Outcome{}
-		if s.outcome(oldest) == rerun.Fail {
-			return olderError{error: fmt.Errorf("%.8s fails too, with other seeds", s.base.Commit)}
+	if mayBeShifted(err) && !s.onlyExact {
+		s.freshSeeds, s.outcomes = true, map[string]rerun.Outcome{}
+		if s.outcome(base) == rerun.Fail {
+			return nil, olderError{error: fmt.Errorf("%.8s fails too, with other seeds", base)}
 		}
-		if from, to := s.narrow(failing, oldest); to != passing {
-			return s.blameRange(b, from, to)
-		}
+		found, err = s.attempt()
 	}
-	return err
+	if err != nil && !mayBeShifted(err) {
+		found, err = s.blameAllSince()
+	}
+	if err != nil {
+		return nil, err
+	}
+	return s.latest(found), nil
 }
 
-// outcome runs the case on a commit. That is built as it was, with its own fixtures and tests.
-func (s *bisection) outcome(i int) rerun.Outcome {
-	if outcome, ok := s.outcomes[i]; ok {
-		return outcome
-	}
-	t := s.open(once(s.trees, i, func() *change { return readTree(s.ctx, s.base.At(s.commits[i].Hash)) }))
-	outcome := rerun.Unresolved
-	if t.change.err == nil {
-		t.onlyExact = s.onlyExact
-		outcome = t.outcome(nil)
-	}
-	if outcome == rerun.Pass && s.freshSeeds {
-		if count, _ := t.sample(nil, slices.Index(looks, DecisiveSeeds)); count.Hits > 0 { // An error leaves no hits.
-			outcome = rerun.Fail
-		}
-	}
-	s.outcomes[i] = outcome
-	return outcome
+func mayBeShifted(err error) bool {
+	older, ok := errors.AsType[olderError](err)
+	return ok && !older.certain
 }
 
-// narrow moves the indexes of a commit that fails and of an older one towards each other. The commits that are left
-// between them have no result.
-func (s *bisection) narrow(failing, passing int) (int, int) {
-	for skipped := 0; skipped < maxSkipped && s.ctx.Err() == nil; {
-		i, ok := s.next(failing, passing)
-		if !ok {
+// whyBaseFails returns the result for a case that fails on the base, with the present fixtures if these build there.
+func (s *bisection) whyBaseFails() error {
+	if s.runOn(s.base.Commit, false) == rerun.Pass {
+		return fmt.Errorf("%.8s passes as it was, but fails with the present files that have no suspects", s.base.Commit)
+	}
+	return olderError{error: fmt.Errorf("%.8s fails too", s.base.Commit), certain: true}
+}
+
+// attempt looks for a commit without which the working tree passes. The newest one comes first: it is the likeliest,
+// and takes a single build.
+func (s *bisection) attempt() (*solution, error) {
+	s.left, s.passing = s.suspects, nil
+	if len(s.left) > fewSuspects && !s.left[0].isMerge() && s.without(s.left[0]) == rerun.Pass {
+		if found, err := s.blameCommit(s.left[0]); err == nil {
+			return found, nil
+		}
+	}
+	for skipped := 0; len(s.left) > fewSuspects && skipped < maxSkipped && s.ctx.Err() == nil; {
+		c := s.next()
+		if c == nil {
 			break
 		}
-		switch s.outcome(i) {
+		switch s.outcome(c.Hash) {
 		case rerun.Fail:
-			failing = i
+			s.left = slices.DeleteFunc(slices.Clone(s.left), func(other *commit) bool { return !c.ancestors[other] })
 		case rerun.Pass:
-			passing = i
+			s.left = slices.DeleteFunc(slices.Clone(s.left), func(other *commit) bool { return c.ancestors[other] })
+			s.passing = c
 		case rerun.Unresolved:
 			skipped++
 		}
 	}
-	return failing, passing
+	return s.blameOneOf(s.left[:min(len(s.left), maxSkipped)])
 }
 
-// next chooses an untried commit between two others, among the newest that no skipped one separates. Recent commits are
-// the likeliest, and the quickest to build. So it takes the first two in turn, and then the geometric mean.
-func (s *bisection) next(failing, passing int) (i int, ok bool) {
-	isTried := func(i int) bool {
-		_, tried := s.outcomes[i]
-		return tried
-	}
-	first := failing + 1
-	for first < passing && isTried(first) {
-		first++
-	}
-	end := first
-	for end < passing && !isTried(end) {
-		end++
-	}
-	if first <= 2 {
-		return first, first < end
-	}
-	return min(max(int(math.Round(math.Sqrt(float64((first-1)*end)))), first), end-1), first < end
-}
-
-// blameRange looks for the guilty hunks in the commits from failing up to, but not including, passing.
-func (s *bisection) blameRange(b *finding.Blame, failing, passing int) error {
-	for i := failing; i < min(passing, failing+maxSkipped); i++ {
-		err := s.blameCommit(b, i)
-		if older := (olderError{}); err == nil || errors.As(err, &older) && !older.certain && passing == failing+1 {
-			return err
+// next chooses an untried commit that divides the suspects that are left, or nil. Recent ones are the likeliest and the
+// quickest to build, so they weigh more. A commit whose result may come from an edit that is gone is the last choice.
+func (s *bisection) next() (best *commit) {
+	least := math.Inf(1)
+	for _, c := range s.commits {
+		if _, isTried := s.outcomes[c.Hash]; isTried || !c.isMerge() && !slices.Contains(s.left, c) {
+			continue
+		}
+		var with, without float64
+		for _, suspect := range s.left {
+			if weight := 1 / float64(2+slices.Index(s.suspects, suspect)); c.ancestors[suspect] {
+				with += weight
+			} else {
+				without += weight
+			}
+		}
+		imbalance := math.Abs(with-without) / (with + without)
+		if c.hasRevertedEdit() {
+			imbalance++
+		}
+		if with > 0 && without > 0 && imbalance < least {
+			best, least = c, imbalance
 		}
 	}
-	// Later commits build on the guilty one, or have a cause of their own.
-	ch := once(s.since, passing, func() *change { return s.e.readChange(s.ctx, s.base.At(s.commits[passing].Hash)) })
-	err := ch.err
-	b.Base = ch.commit
-	if err == nil {
-		err = s.open(ch).run(b, s.e.Dir)
+	return best
+}
+
+// outcome runs the case on a commit. That gets the present fixtures, so that less is compiled, unless they need later
+// code.
+func (s *bisection) outcome(hash string) rerun.Outcome {
+	outcome, ok := s.outcomes[hash]
+	if !ok {
+		outcome = s.runOn(hash, true)
+		if outcome == rerun.Unresolved {
+			outcome = s.runOn(hash, false)
+		}
+		s.outcomes[hash] = outcome
 	}
-	if err == nil || s.outcomes[passing] != rerun.Pass {
-		return err
+	return outcome
+}
+
+func (s *bisection) runOn(hash string, withFixtures bool) rerun.Outcome {
+	return s.runWithout(s.once(fmt.Sprint(hash, withFixtures), func() *change {
+		return s.e.readTree(s.ctx, s.base.At(hash), withFixtures)
+	}))
+}
+
+// without runs the case on the working tree without a commit.
+func (s *bisection) without(c *commit) rerun.Outcome { return s.runWithout(s.reverted(c)) }
+
+// runWithout runs the case without all hunks of a change.
+func (s *bisection) runWithout(ch *change) rerun.Outcome {
+	if ch.err != nil {
+		return rerun.Unresolved
+	}
+	t := s.open(ch)
+	t.onlyExact = s.onlyExact
+	outcome := t.outcome(nil)
+	if outcome == rerun.Pass && s.freshSeeds {
+		if count, _ := t.sample(nil, slices.Index(looks, DecisiveSeeds)); count.Hits > 0 { // An error leaves no hits.
+			return rerun.Fail
+		}
+	}
+	return outcome
+}
+
+func (s *bisection) reverted(c *commit) *change {
+	return s.once(c.Hash+" reverted", func() *change {
+		reverted, err := s.base.Revert(s.ctx, c.Commit)
+		ch := s.e.newChange(c.Hash+" reverted", reverted.Change, err)
+		ch.hasLaterEdits = reverted.HasLaterEdits
+		return ch
+	})
+}
+
+// blameOneOf reverts some commits in turn, until one is guilty. Those come last that take more builds: merges, and
+// commits that cannot be reverted as a whole.
+func (s *bisection) blameOneOf(commits []*commit) (*solution, error) {
+	var postponed []*commit
+	err := errInnocent
+	try := func(c *commit) *solution {
+		found, why := s.blameCommit(c)
+		if mayBeShifted(why) {
+			err = why
+		}
+		return found
+	}
+	for _, c := range commits {
+		switch {
+		case c.isMerge() || s.without(c) == rerun.Unresolved:
+			postponed = append(postponed, c)
+		case s.without(c) == rerun.Fail:
+		case postponed != nil && s.isBeforeMistake(c, postponed):
+		default:
+			if found := try(c); found != nil {
+				return found, nil
+			}
+		}
+	}
+	for i, c := range postponed {
+		if s.isBeforeMistake(c, postponed[:i]) {
+			continue
+		}
+		if found := try(c); found != nil {
+			return found, nil
+		}
+	}
+	return nil, err
+}
+
+// isBeforeMistake reports whether a commit passes, while one of some later ones may be guilty. Reverting the commit may
+// then cure the failure only because that removes the call of what has been broken since.
+func (s *bisection) isBeforeMistake(c *commit, others []*commit) bool {
+	isLater := func(other *commit) bool { return !other.isMerge() && other.ancestors[c] }
+	return slices.ContainsFunc(others, isLater) && s.outcome(c.Hash) == rerun.Pass
+}
+
+// blameCommit looks for the guilty hunks in a commit. If reverting that also reverts others, the commit itself must
+// fail, and its parents must pass.
+func (s *bisection) blameCommit(c *commit) (*solution, error) {
+	ch := s.reverted(c)
+	if ch.err != nil {
+		return nil, ch.err
+	}
+	doesNotPass := func(parent string) bool { return s.outcome(parent) != rerun.Pass }
+	if (c.isMerge() || ch.hasLaterEdits) &&
+		(slices.ContainsFunc(c.Parents, doesNotPass) || s.outcome(c.Hash) != rerun.Fail) {
+		return nil, errInnocent
+	}
+	found, err := s.open(ch).run()
+	if err != nil {
+		return nil, err
+	}
+	found.commit, found.Commit, found.Subject = c, c.Hash, c.Subject
+	found.Evidence += " The base is the working tree without the commit."
+	found.Base = ""
+	if len(c.Parents) > 0 {
+		found.Base = c.Parents[0]
+	}
+	return found, nil
+}
+
+// blameAllSince looks for the guilty hunks among all edits since a commit that has passed, or else since the base. It
+// is for a guilty commit that later ones build on, or that the bisection has missed.
+func (s *bisection) blameAllSince() (*solution, error) {
+	since := s.base.Commit
+	if s.passing != nil {
+		since = s.passing.Hash
+	}
+	ch := s.once(since, func() *change { return s.e.readChange(s.ctx, s.base.At(since)) })
+	var found *solution
+	err := ch.err
+	if err == nil {
+		found, err = s.open(ch).run()
+	}
+	if err == nil || s.outcome(since) != rerun.Pass || len(s.left) == 0 {
+		return found, err
 	}
 	// A commit has passed, so the failure is not old, whatever err says.
-	c := s.commits[failing]
-	return fmt.Errorf("%.8s passes and %.8s %q fails, but no hunk is confirmed: %s",
-		b.Base, c.Hash, c.Subject, err.Error())
+	return nil, fmt.Errorf("%.8s passes, and the bisection has led to %.8s %q, but no hunk is confirmed: %s",
+		since, s.left[0].Hash, s.left[0].Subject, err.Error())
 }
 
-// blameCommit looks for the guilty hunks in the i-th commit.
-func (s *bisection) blameCommit(b *finding.Blame, i int) error {
-	commit := s.commits[i]
-	ch := once(s.reverts, i, func() *change {
-		reverted, err := s.base.Revert(s.ctx, commit)
-		return s.e.newChange(commit.Hash+" reverted", reverted, err)
-	})
-	err := ch.err
-	if err == nil {
-		err = s.open(ch).run(b, s.e.Dir)
+// latest returns the solution with the newest guilty commit among those that have edited the guilty lines. A mistake
+// that was reverted and made again belongs to the second commit.
+func (s *bisection) latest(found *solution) *solution {
+	var candidates []*commit
+	for _, c := range s.commits {
+		if c == found.commit {
+			break
+		}
+		isEdited := func(h finding.Hunk) bool { return h.Function == "" || slices.Contains(c.functions, h.Function) }
+		// A merge has the lines of all commits that it brings.
+		if c.delta != 0 && (found.commit == nil || !c.isMerge()) && len(candidates) < maxSkipped &&
+			isEdited(found.Hunks[0]) && s.reverted(c).touches(found.Hunks[0], s.e.Dir) {
+			candidates = append(candidates, c)
+		}
 	}
-	if err != nil {
-		return err
+	if later, err := s.blameOneOf(candidates); err == nil {
+		return later
 	}
-	b.Base, b.Commit, b.Subject = s.commits[i+1].Hash, commit.Hash, commit.Subject
-	b.Evidence += " The base is the working tree without the commit."
-	if !slices.Contains(s.guilty, i) {
-		s.guilty = append(s.guilty, i)
-	}
-	return nil
+	return found
 }
 
-// readTree returns a change whose only subset is the base with all of its files.
-func readTree(ctx context.Context, base *gitbase.Base) *change {
-	c := &change{commit: base.Commit + " whole"}
+// readTree returns a change whose only subset is a commit, with its own fixtures or with those of the working tree.
+func (e *Experiment) readTree(ctx context.Context, base *gitbase.Base, withFixtures bool) *change {
+	c := &change{e: e, commit: base.Commit + " whole"}
 	c.Change, c.err = base.Change(ctx)
-	none := &gitbase.Subset{Change: c.Change, Has: func(*gitbase.Hunk) bool { return false }}
-	c.subsets = map[string]*gitbase.Subset{fmt.Sprint(set(nil)): none}
+	has := func(h *gitbase.Hunk) bool { return withFixtures && e.roleOf(c.Change, h.File) == Fixture }
+	c.subsets = map[string]*gitbase.Subset{fmt.Sprint(set(nil)): {Change: c.Change, Has: has}}
 	return c
 }

@@ -92,3 +92,22 @@ func TestHistoriesThatMisleadABisection(t *testing.T) {
 		})
 	}
 }
+
+func TestInnocentCommitIsNotNamedForAMistakeInItsLines(t *testing.T) {
+	// Reverting the first commit removes the mistake too. The second cannot be reverted, since the last needs it.
+	commitEach(t, `print("a3")`, `print("innocent")`, `print("innocent")`, `v := "bug"; print(v)`, `"b3"`, "v")
+	b := blamesSinceGreen(t, &fake{replay: failsWith("bug")})[0]
+	if !b.IsKnown() || !strings.Contains(b.Hunks[0].Diff, "bug") || b.Commit != "" && !strings.Contains(b.Subject, "bug") {
+		t.Errorf("got %v", b)
+	}
+}
+
+func TestCommentsAndRevertedEditsTakeNoBuild(t *testing.T) {
+	commitEach(t, slices.Concat(comments(3), []string{"a3", "bug", "a5", "try"}, comments(9), []string{"try", "a5"})...)
+	c, findings := &fake{replay: failsWith("bug")}, []finding.Finding{{Fails: true}}
+	e := experiment([]string{"HEAD", "green"}, c)
+	e.IgnoresLayout = true
+	e.Run(t.Context(), findings)
+	check.Equal(t, "the commit", findings[0].Blame.Subject, "bug")
+	check.Equal(t, "builds, with that of the working tree", len(c.built), 2)
+}

@@ -29,7 +29,7 @@ func (s *search) sample(hunks set, look int) (rate.Count, error) {
 		to := min(next, t.Seeds+maxBatch)
 		s.progress(fmt.Sprintf("%d fresh seeds", next))
 		done := s.countWork()
-		tally, err := s.version.Sample(s.ctx, t.Seeds, to)
+		tally, err := s.program.Sample(s.ctx, t.Seeds, to)
 		done()
 		s.note(t, err, func() {
 			t.Seeds, t.Sum = to, t.Sum.Plus(tally)
@@ -51,14 +51,19 @@ type comparison struct{ more, fewer rate.Count }
 func (c comparison) isClear() bool { return c.more.ClearlyExceeds(c.fewer, len(looks)) }
 
 // compare samples two sets, of which the first has more hunks, until it is clear whether that fails more often.
-func (s *search) compare(more, fewer set) (c comparison, err error) {
-	for look, seeds := range looks {
+func (s *search) compare(more, fewer set) (comparison, error) {
+	return s.compareUpTo(slices.Max(looks), more, fewer)
+}
+
+// compareUpTo is like compare, but ends at the look with the given number of seeds.
+func (s *search) compareUpTo(most int, more, fewer set) (c comparison, err error) {
+	for look, seeds := range looks[:1+slices.Index(looks, most)] {
 		if c.more, err = s.sample(more, look); err != nil {
 			return c, err
 		}
 		c.more.Runs = seeds // An unresolved run is no evidence against the hunks, on either side.
 		// While too few seeds fail for any rate to be clearly lower, the other set need not be built.
-		if !c.more.ClearlyExceeds(rate.Count{Runs: seeds}, len(looks)) && seeds != DecisiveSeeds && look < len(looks)-1 {
+		if !c.more.ClearlyExceeds(rate.Count{Runs: seeds}, len(looks)) && seeds != DecisiveSeeds && seeds < most {
 			continue
 		}
 		if c.fewer, err = s.sample(fewer, look); err != nil {

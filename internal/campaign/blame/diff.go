@@ -40,6 +40,13 @@ func (c *change) describe(hunks set, dir string) (all []finding.Hunk) {
 	return all
 }
 
+// touches reports whether the change has a hunk at the lines of h, whose path is relative to dir.
+func (c *change) touches(h finding.Hunk, dir string) bool {
+	return c.err == nil && slices.ContainsFunc(c.describe(union(c.suspects, c.tests), dir), func(own finding.Hunk) bool {
+		return own.File == h.File && own.Line <= h.EndLine && h.Line <= own.EndLine
+	})
+}
+
 // ChangedLine describes a line of the file f, which reports call path, as a hunk of its own. It reports false unless
 // the change has edited or added that line.
 func ChangedLine(f *gitbase.File, path string, line int) (finding.Hunk, bool) {

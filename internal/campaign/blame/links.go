@@ -6,12 +6,11 @@ import (
 	"go/token"
 	"maps"
 	"path"
-	"regexp"
 	"slices"
 	"strconv"
-	"strings"
 
 	"gyre/internal/gitbase"
+	"gyre/internal/gitbase/godecl"
 )
 
 // links says which hunks of Go files probably build only together. They decide in which order subsets are tried, and
@@ -227,13 +226,11 @@ func declaredBy(node ast.Node) (identifiers []*ast.Ident, isType bool) {
 	return identifiers, false
 }
 
-var majorVersion = regexp.MustCompile(`[./]v\d+$`)
-
 // importName returns the name under which a package is most likely known.
 func importName(spec *ast.ImportSpec) string {
 	if spec.Name != nil {
 		return spec.Name.Name
 	}
 	importPath, _ := strconv.Unquote(spec.Path.Value) // The parser has accepted it.
-	return strings.TrimPrefix(path.Base(majorVersion.ReplaceAllString(importPath, "")), "go-")
+	return godecl.PackageName(importPath)
 }

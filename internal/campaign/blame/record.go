@@ -2,18 +2,14 @@ package blame
 
 import (
 	"context"
-	"crypto/sha256"
 	"encoding/json"
-	"fmt"
 	"os"
 	"path/filepath"
 	"slices"
-	"strings"
 	"time"
 
 	"gyre/internal/campaign/rerun"
 	"gyre/internal/finding"
-	"gyre/internal/gitbase"
 )
 
 // This file keeps the progress of an unfinished experiment in the user's cache directory. A search depends only on the
@@ -43,7 +39,7 @@ const recordLifetime = 7 * 24 * time.Hour
 func (e *Experiment) openRecord(commit string, c Case) *record {
 	r := &record{}
 	if cache, err := os.UserCacheDir(); err == nil {
-		dir := filepath.Join(cache, "gyre", "blame-1")
+		dir := filepath.Join(cache, "gyre", "blame-2")
 		removeOldRecords(dir)
 		r.path = filepath.Join(dir, finding.ID(commit+" "+c.Key())+".json")
 	}
@@ -99,22 +95,4 @@ func (e *Experiment) howToGoOn() string {
 		return "; to go on from there, run: " + e.Resume
 	}
 	return "; to go on from there, run the same command again"
-}
-
-// digest identifies the code of a subset, so that an edit between two commands voids only the answers that it can
-// change. It leaves out the fixtures that are no Go code, because those include the results of campaigns.
-func (c *change) digest(s *gitbase.Subset) string {
-	sum := sha256.New()
-	for _, f := range c.Files {
-		isFixture := !slices.Contains(c.hunks, f.Hunks[0])
-		if isFixture && !strings.HasSuffix(f.Path(), ".go") || !slices.ContainsFunc(f.Hunks, s.Has) {
-			continue
-		}
-		path, text := s.File(f)
-		if f.Opaque {
-			text, _ = os.ReadFile(c.Abs(f.Path())) // It may be deleted, or a submodule.
-		}
-		fmt.Fprintf(sum, "%q %q %x\n", f.OldPath, path, sha256.Sum256(text))
-	}
-	return fmt.Sprintf("%x", sum.Sum(nil))
 }

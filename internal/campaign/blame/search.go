@@ -33,8 +33,8 @@ type search struct {
 	fewest set // the smallest set so far with which the saved case fails on the floor
 
 	trials  map[*gitbase.Subset]*trial
-	built   *gitbase.Subset // what version is
-	version rerun.Version
+	built   *gitbase.Subset // what program is
+	program rerun.Version
 }
 
 // A trial is what is known about one subset.
@@ -45,7 +45,7 @@ type trial struct {
 
 // trial returns the record of the floor with the given hunks.
 func (s *search) trial(hunks set) *trial {
-	subset := s.subset(union(s.floor, hunks))
+	subset := s.version(union(s.floor, hunks))
 	if s.trials[subset] == nil {
 		t := &trial{answers: s.record.of(s.digest(subset))}
 		if t.Unusable != "" {
@@ -56,9 +56,9 @@ func (s *search) trial(hunks set) *trial {
 	return s.trials[subset]
 }
 
-// build makes s.version the floor with the given hunks, and reports whether it could.
+// build makes s.program the floor with the given hunks, and reports whether it could.
 func (s *search) build(hunks set) bool {
-	t, subset := s.trial(hunks), s.subset(union(s.floor, hunks))
+	t, subset := s.trial(hunks), s.version(union(s.floor, hunks))
 	if t.err == nil {
 		s.budget.endIfSpent()
 		t.err = s.ctx.Err()
@@ -71,7 +71,7 @@ func (s *search) build(hunks set) bool {
 		s.progress(step)
 		s.built = subset
 		var err error
-		s.version, err = s.c.Build(s.ctx, subset)
+		s.program, err = s.c.Build(s.ctx, subset)
 		s.budget.spendOnBuild(subset, err)
 		if err != nil {
 			s.note(t, err, nil)
@@ -95,10 +95,10 @@ func (s *search) note(t *trial, err error, add func()) {
 	s.record.save()
 }
 
-// countWork returns a function that charges the budget with the work that s.version has done since this call.
+// countWork returns a function that charges the budget with the work that s.program has done since this call.
 func (s *search) countWork() (done func()) {
-	before := s.version.Work()
-	return func() { s.budget.spend(s.version.Work() - before) }
+	before := s.program.Work()
+	return func() { s.budget.spend(s.program.Work() - before) }
 }
 
 // ask returns the outcome of a replay of the floor with the given hunks, which it makes only once.
@@ -108,7 +108,7 @@ func (s *search) ask(
 	t := s.trial(hunks)
 	if *result == nil && s.build(hunks) {
 		defer s.countWork()()
-		outcome, err := replay(s.version, s.ctx)
+		outcome, err := replay(s.program, s.ctx)
 		s.note(t, err, func() { *result = &outcome })
 	}
 	if t.err != nil {
@@ -170,37 +170,39 @@ func (s *search) whyUnresolved(hunks set) error {
 	return cmp.Or(s.trial(hunks).err, errors.New("it fails in another way, or has no verdict"))
 }
 
-// run fills in b, or returns a clause that says why the experiment is inconclusive. Paths are relative to dir.
-func (s *search) run(b *finding.Blame, dir string) error {
+// run returns the guilty hunks, or a clause that says why the experiment is inconclusive.
+func (s *search) run() (*solution, error) {
 	s.tests = s.change.tests
-	err := s.blame(b, dir)
+	found, err := s.blame()
 	if err == nil || s.tests == nil {
-		return err
+		return found, err
 	}
 	// A changed test may demand what only the change provides, and so fail on the base. The old test can still tell.
 	s.floor, s.hasFloor, s.onlyExact, s.tests = nil, false, false, nil
-	if s.fails(s.change.tests) && s.passes(nil) && s.blame(b, dir) == nil {
-		b.Evidence += " These runs have the tests of the base."
-		return nil
+	if s.fails(s.change.tests) && s.passes(nil) {
+		if found, err := s.blame(); err == nil {
+			found.Evidence += " These runs have the tests of the base."
+			return found, nil
+		}
 	}
-	return err
+	return nil, err
 }
 
 // blame is like run, with the tests that s has.
-func (s *search) blame(b *finding.Blame, dir string) error {
+func (s *search) blame() (*solution, error) {
 	all := union(s.suspects, s.tests)
 	if len(all) == 0 {
-		return olderError{error: fmt.Errorf("%w since %.8s", errUnchanged, s.commit), certain: true}
+		return nil, olderError{error: fmt.Errorf("%w since %.8s", errUnchanged, s.commit), certain: true}
 	}
 	if s.outcome(all) == rerun.Unresolved {
-		return fmt.Errorf("the working tree cannot be checked: %w", s.whyUnresolved(all))
+		return nil, fmt.Errorf("the working tree cannot be checked: %w", s.whyUnresolved(all))
 	}
 	if s.passes(all) {
-		return errors.New("the failure does not occur in a fresh build of the working tree, " +
+		return nil, errors.New("the failure does not occur in a fresh build of the working tree, " +
 			"so what has failed may have been built from other source")
 	}
 	if err := s.chooseFloor(); err != nil {
-		return err
+		return nil, err
 	}
 	suspects := all.without(s.floor)
 	causes, rest, err := s.isolate(suspects)
@@ -208,7 +210,7 @@ func (s *search) blame(b *finding.Blame, dir string) error {
 		err = s.confirmCure(suspects, rest)
 	}
 	if err != nil {
-		return err
+		return nil, err
 	}
 	var guilty, failing set
 	for _, c := range causes {
@@ -221,12 +223,12 @@ func (s *search) blame(b *finding.Blame, dir string) error {
 		guilty = code
 	}
 	dependents := guilty.without(failing)
-	b.Hunks = append(s.describe(guilty.without(dependents), dir), s.describe(dependents, dir)...)
-	b.Of, b.Evidence = max(len(s.suspects), len(guilty)), s.evidence(causes, guilty, rest)
-	if differ, ok := s.c.(Differ); ok && s.build(suspects) {
-		b.SetEvent(differ.FirstDifference(s.ctx, s.subset(all), s.subset(union(s.floor, rest)), b.Hunks))
+	b := finding.Blame{Base: s.commit, Of: max(len(s.suspects), len(guilty)), Evidence: s.evidence(causes, guilty, rest)}
+	b.Hunks = append(s.describe(guilty.without(dependents), s.e.Dir), s.describe(dependents, s.e.Dir)...)
+	if len(b.Hunks) == 0 {
+		return nil, errors.New("no part of the change that fails by itself does so beside the others")
 	}
-	return nil
+	return &solution{Blame: b, search: s, rest: rest, causes: len(causes)}, nil
 }
 
 // chooseFloor finds the smallest subset, which must pass. It is the base with the tests of the change, and with the

@@ -13,10 +13,11 @@ import (
 	"slices"
 	"strings"
 
+	"gyre/internal/campaign/blame/histories"
 	"gyre/internal/finding"
 )
 
-// This file measures what a night says about a mutant that was committed below harmless commits.
+// This file measures what a night says about a mutant that was committed among harmless commits.
 
 // A clone is a copy of the repository's HEAD, in which mutants are committed.
 type clone struct {
@@ -37,43 +38,28 @@ func (c *clone) run(ctx context.Context, name string, args ...string) string {
 	return strings.TrimSpace(string(out))
 }
 
-// commit rewrites a file, commits all changes, and returns the hash.
-func (c *clone) commit(ctx context.Context, subject, file string, edit func(text string) string) string {
-	path := filepath.Join(c.dir, file)
-	text, err := os.ReadFile(path)
-	if c.err == nil {
-		c.err = errors.Join(err, os.WriteFile(path, []byte(edit(string(text))), 0o666))
-	}
-	c.run(ctx, "git", "-c", "user.name=test", "-c", "user.email=test@example.test", "commit", "-qam", subject)
-	return c.run(ctx, "git", "rev-parse", "HEAD")
-}
-
-// plant commits a mutant together with a harmless hunk, between harmless commits. It returns the mutant's commit.
-func (c *clone) plant(ctx context.Context, m *mutant) (guilty string) {
-	atEnd := func(text string) string { return text + "\n// A remark at the end.\n" }
-	atTop := func(text string) string { return "// A remark that moves all lines.\n\n" + text }
-	file := m.edits[0].file
+// plant commits the n-th mutant of a file in a generated history.
+func (c *clone) plant(ctx context.Context, m *mutant, n int) (h histories.History) {
 	c.run(ctx, "git", "reset", "-q", "--hard", "start")
-	c.commit(ctx, "harmless before", file, atEnd)
-	changes, err := m.changes(c.dir)
-	for name, change := range changes {
-		err = errors.Join(err, os.WriteFile(filepath.Join(c.dir, name), []byte(change.after), 0o666))
+	var edits []histories.Edit
+	for _, e := range m.edits {
+		edits = append(edits, histories.Edit{File: e.file, Old: e.without('+'), New: e.without('-')})
 	}
-	c.err = errors.Join(c.err, err)
-	guilty = c.commit(ctx, m.name, file, atEnd)
-	c.commit(ctx, "harmless after", file, atTop)
-	c.commit(ctx, "harmless elsewhere", "model/router/router.go", atEnd)
-	c.commit(ctx, "harmless at last", file, atEnd)
-	return guilty
+	if c.err == nil {
+		h, c.err = histories.Generate(ctx, c.dir, uint64(n), edits)
+	}
+	return h
 }
 
-// night runs a short campaign, with all fixed scenarios, and returns the findings that fail it.
-func (c *clone) night(ctx context.Context, m *mutant) (failing []finding.Finding) {
+// night runs a short campaign, with all fixed scenarios. It returns the findings that fail it, and says how long the
+// campaign has taken to print a guilty edit.
+func (c *clone) night(ctx context.Context, m *mutant) (failing []finding.Finding, timing string) {
 	program := filepath.Join(c.scratch, "gyre")
 	c.run(ctx, "go", "build", "-buildvcs=false", "-ldflags=-s -w", "-o", program, "./cmd/gyre")
 	cmd := exec.CommandContext(ctx, program, "fuzz", "--seeds", "1..20", "--known", "corpus", "--json",
 		"--corpus", filepath.Join(c.scratch, m.name))
-	cmd.Dir = c.dir
+	watch := &editWatch{cmd: cmd}
+	cmd.Dir, cmd.Stderr = c.dir, watch
 	output, _ := cmd.Output() // A campaign that has crashed has no findings.
 	for line := range bytes.Lines(output) {
 		var totals struct{ Findings []finding.Finding }
@@ -81,24 +67,39 @@ func (c *clone) night(ctx context.Context, m *mutant) (failing []finding.Finding
 			failing = slices.DeleteFunc(totals.Findings, func(f finding.Finding) bool { return !f.Fails })
 		}
 	}
-	return failing
+	return failing, watch.timing
 }
 
-// gradeBlame says how well the findings of a night name a mutant, which came with the commit guilty.
-func gradeBlame(m *mutant, guilty string, findings []finding.Finding) (state, detail string) {
-	isOfMutant := func(h finding.Hunk) bool {
-		return slices.ContainsFunc(m.edits, func(e edit) bool {
-			return e.file == h.File && slices.ContainsFunc(e.lines, func(line string) bool {
-				return len(line) > 1 && line[0] != ' ' && strings.Contains(h.Diff, line)
-			})
-		})
+// An editWatch is the standard error of a campaign. It reads the CPU time of that when the first guilty edit is
+// printed, where the system has /proc.
+type editWatch struct {
+	cmd    *exec.Cmd
+	timing string
+}
+
+func (w *editWatch) Write(text []byte) (int, error) {
+	if w.timing != "" || !bytes.Contains(text, []byte("caused by")) {
+		return len(text), nil
 	}
+	stat, _ := os.ReadFile(fmt.Sprintf("/proc/%d/stat", w.cmd.Process.Pid))
+	const firstTime, ticksPerSecond = 13, 100 // see proc_pid_stat(5)
+	if fields := strings.Fields(string(stat)); len(fields) > firstTime+4 {
+		var user, system, childUser, childSystem int
+		_, _ = fmt.Sscan(strings.Join(fields[firstTime:], " "), &user, &system, &childUser, &childSystem)
+		w.timing = fmt.Sprintf("the edit is printed after %d CPU seconds of the campaign, and %d of builds and reruns",
+			(user+system)/ticksPerSecond, (childUser+childSystem)/ticksPerSecond)
+	}
+	return len(text), nil
+}
+
+// gradeBlame says how well the findings of a night name the mistake of a history.
+func gradeBlame(h histories.History, findings []finding.Finding) (state, detail string) {
 	var reported []string
 	state = "named"
 	for _, f := range findings {
 		b := f.Blame
 		switch {
-		case b.IsKnown() && (b.Commit != "" && b.Commit != guilty || !slices.ContainsFunc(b.Hunks, isOfMutant)):
+		case b.IsKnown() && (b.Commit != "" && b.Commit != h.Guilty || !slices.ContainsFunc(b.Hunks, h.IsMistake)):
 			return "WRONG", b.String()
 		case f.SameAs != "":
 		case b == nil:
@@ -125,17 +126,22 @@ func measureBlame(ctx context.Context, out io.Writer, o options, sets []*set, sc
 	c.dir = filepath.Join(scratch, "clone")
 	c.run(ctx, "git", "tag", "start")
 	for _, s := range sets {
-		for _, m := range s.mutants {
+		for i, m := range s.mutants {
 			if !o.only.MatchString(m.name) || !slices.Contains(m.caughtBy, "campaign") {
 				continue
 			}
-			guilty := c.plant(ctx, m)
-			state, detail := gradeBlame(m, guilty, c.night(ctx, m))
+			h := c.plant(ctx, m, i+1)
+			findings, timing := c.night(ctx, m)
+			state, detail := gradeBlame(h, findings)
 			if err := errors.Join(ctx.Err(), c.err); err != nil {
 				return err
 			}
 			counts[state]++
 			fmt.Fprintf(out, "%-8s  %s  %s\n", state, m.name, detail)
+			fmt.Fprintf(out, "  %d commits: %s\n", len(h.Steps), strings.Join(h.Steps, "; "))
+			if timing != "" {
+				fmt.Fprintf(out, "  %s\n", timing)
+			}
 		}
 	}
 	fmt.Fprintf(out, "%d of %d caught mutants are one finding, with the right commit and hunk\n", counts["named"],

@@ -3,11 +3,14 @@ package main
 import (
 	"testing"
 
+	"gyre/internal/campaign/blame/histories"
 	"gyre/internal/finding"
 )
 
 func TestOnlyOneFindingWithTheRightCommitAndHunkCountsAsNamed(t *testing.T) {
-	m := &mutant{edits: []edit{{file: "a.go", lines: []string{" context", "-old", "+new"}}}}
+	h := histories.History{
+		Guilty: "guilty", Mistake: []histories.Edit{{File: "a.go", Old: "context\nold\n", New: "context\nnew\n"}},
+	}
 	blamed := func(commit, diff string) finding.Finding {
 		return finding.Finding{Blame: &finding.Blame{Commit: commit, Hunks: []finding.Hunk{{File: "a.go", Diff: diff}}}}
 	}
@@ -25,7 +28,7 @@ func TestOnlyOneFindingWithTheRightCommitAndHunkCountsAsNamed(t *testing.T) {
 		{"WRONG", []finding.Finding{blamed("guilty", " context\n+// A remark\n")}},
 		{"survived", nil},
 	} {
-		if got, detail := gradeBlame(m, "guilty", c.findings); got != c.want {
+		if got, detail := gradeBlame(h, c.findings); got != c.want {
 			t.Errorf("got %s (%s), want %s", got, detail, c.want)
 		}
 	}

@@ -18,8 +18,9 @@
 //
 // -check logs compares each mutant with the process logs of real clusters, and -check counts with their terminators.
 //
-// -check blame commits each mutant in a clone of HEAD, below harmless commits. It counts those that a campaign reports
-// as one finding with the right commit and hunk, and fails if it names a wrong one.
+// -check blame commits each mutant in a clone of HEAD, in a history of package histories whose seed is the position of
+// the mutant in its file. It counts those that a campaign reports as one finding with the right commit and hunk, and
+// fails if it names a wrong one. Every third mutant is kept for docs/measurements.md: do not tune the search on these.
 //
 // The drills and the other fixed scenarios catch all of the mutants that the campaign catches. It misses two, and so
 // does rapid. One is inspect-timeout-means-invalid, which deletes a terminator whose program answers a validation too
