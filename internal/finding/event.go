@@ -23,7 +23,8 @@ type Event struct {
 	Source   string `json:"source,omitempty"` // the text of the line, if the source was at hand
 }
 
-// Lines describes the event in lines of at most the given width. It returns nil if e is nil.
+// Lines describes the event in lines of at most the given width, except that the line of source is whole. It returns
+// nil if e is nil.
 func (e *Event) Lines(width int) []string {
 	if e == nil {
 		return nil
@@ -34,7 +35,7 @@ func (e *Event) Lines(width int) []string {
 		lines = append(lines, "  "+Hunk{File: e.File, Line: e.Line, Function: e.Function}.String())
 	}
 	if e.Source != "" {
-		lines = append(lines, cli.Truncate("    "+cli.Printable(e.Source), width, "..."))
+		lines = append(lines, "    "+cli.Printable(e.Source))
 	}
 	return lines
 }

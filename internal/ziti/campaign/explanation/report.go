@@ -14,13 +14,14 @@ import (
 	"gyre/internal/cli"
 	"gyre/internal/display"
 	"gyre/internal/explain"
+	"gyre/internal/finding"
 	"gyre/internal/wrap"
 	"gyre/internal/ziti/campaign/baseline"
 	"gyre/internal/ziti/study/advice"
 	"gyre/scenarios/plan"
 )
 
-// MaxLines is the number of lines that a report takes at most, unless it is verbose.
+// MaxLines is the number of lines that a report takes at most, unless it is verbose or shows a long edit.
 const MaxLines = 40
 
 // Options say how a report is laid out.
@@ -40,7 +41,7 @@ type Options struct {
 // events that lead to the failure, the deciding event, the guilty edit or the bug and its fix, and the command that
 // reproduces it. Every command and every test tells a failure of the model with this function. It runs the scenario.
 //
-// Only the command can exceed the width, since it must survive being pasted.
+// Only the command and lines of source can exceed the width, since they must survive being pasted or searched for.
 func Report(c Cause, o Options) string {
 	f, r := c[0], &report{Options: o}
 	if !o.NoTitle {
@@ -309,27 +310,35 @@ func (r *report) addChains(f *Failure) {
 	}
 }
 
-// maxEditLines is the number of lines about the guilty edit.
-const maxEditLines = 6
+// usualEditLines is the number of lines about the guilty edit for which a report has room.
+const usualEditLines = 6
+
+// Edit returns the part of a report that names the guilty hunks, and shows their changed lines.
+func Edit(b *finding.Blame, width int) string {
+	r := &report{Options: Options{Width: width}}
+	return strings.Join(r.editLines(b), "\n") + "\n"
+}
+
+// editLines never cuts or leaves out a changed line, since that may be the mistake.
+func (r *report) editLines(b *finding.Blame) []string {
+	lines, edit := r.wrapped(indent+label("edit"), b.String()), *b
+	edit.Difference = nil // That is the deciding event.
+	for _, line := range edit.Details(r.Width - 2*len(indent)) {
+		if r.Verbose || strings.IndexAny(line, `+-\`) == 0 {
+			lines = append(lines, indent+indent+line)
+		}
+	}
+	return lines
+}
 
 // addEdit says whether an edit has caused the failure, and shows its changed lines.
 func (r *report) addEdit(f *Failure) {
 	switch b := f.Blame; {
 	case b == nil:
 	case b.IsKnown():
-		lines, edit := r.wrapped(indent+label("edit"), b.String()), *b
-		edit.Difference = nil // That is the deciding event.
-		for _, line := range edit.Details(r.Width - 2*len(indent)) {
-			if r.Verbose {
-				lines = append(lines, indent+indent+line)
-			} else if strings.HasPrefix(line, "+") || strings.HasPrefix(line, "-") {
-				lines = append(lines, cli.Truncate(indent+indent+line, r.Width, "..."))
-			}
-		}
-		r.addCut(lines)
-		if !r.Verbose {
-			r.parts[len(r.parts)-1].n = min(len(lines), maxEditLines)
-		}
+		lines := r.editLines(b)
+		r.addLines(lines...)
+		r.Lines = cmp.Or(r.Lines, MaxLines) + max(0, cli.Height(strings.Join(lines, "\n")+"\n", r.Width)-usualEditLines)
 	case b.Old:
 		r.addField("edit", "none, the search has met something old: "+b.Inconclusive)
 	default:

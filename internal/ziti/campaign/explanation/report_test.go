@@ -45,12 +45,12 @@ func wantInOrder(t *testing.T, text string, parts ...string) {
 	}
 }
 
-// longBlame has more to say than fits.
+// longBlame fills the room that a report has for an edit.
 var longBlame = &finding.Blame{
-	Hunks: []finding.Hunk{{File: "model/a.go", Diff: strings.Repeat("+"+strings.Repeat("code ", 30)+"\n", 50)}}, Of: 1,
+	Hunks: []finding.Hunk{{File: "model/a.go", Diff: strings.Repeat("+"+strings.Repeat("code ", 15)+"\n", 5)}}, Of: 1,
 	Event: &finding.Event{
 		Node: "rtr1", Text: strings.Repeat("acts ", 40), Other: "Without the edit, it does not", File: "model/a.go",
-		Source: strings.Repeat("code ", 30),
+		Source: strings.Repeat("code ", 14),
 	},
 }
 
@@ -98,17 +98,22 @@ func TestReportOfEachGeneratedFailureFitsTheScreen(t *testing.T) {
 	}
 }
 
-func TestEditTakesSixLinesAndVerboseReportHasTheRest(t *testing.T) {
+func TestGuiltyLinesAreNeitherCutNorLeftOut(t *testing.T) {
 	f := savedFailure(t, "ziti-2.1.0+B24-no-orphan-early-remove.trace")
-	f.Blame = longBlame
-	if text := reportOf(f, 80); strings.Count(text, "+code") != 5 {
-		t.Errorf("want one line that names the edit, and five of it:\n%s", text)
+	line := "if " + strings.Repeat("condition && ", 8) + "last { return }"
+	f.Blame = &finding.Blame{
+		Hunks: []finding.Hunk{{File: "model/a.go", Diff: " context\n" + strings.Repeat("+"+line+"\n", 20) + "\\ and 3 more\n"}},
+		Of:    1, Evidence: "Runs have shown it.", Event: &finding.Event{File: "model/a.go", Source: "} else " + line},
 	}
-	text := Report(Cause{f}, Options{Width: 80, Verbose: true})
-	wantInOrder(t, text, "20m0s after the last change", "Each step causes the next", "got remove-request")
-	if strings.Count(text, "+code") != 50 {
-		t.Errorf("want the whole edit:\n%s", text)
+	text := reportOf(f, 80)
+	for _, text := range []string{text, Edit(f.Blame, 80)} {
+		if strings.Count(text, "+"+line+"\n") != 20 || !strings.Contains(text, "and 3 more") || strings.Contains(text, "context") {
+			t.Errorf("want all changed lines, and no others:\n%s", text)
+		}
 	}
+	wantInOrder(t, text, "Scenario", "Deciding event", "} else "+line, "edit caused by model/a.go")
+	wantInOrder(t, Report(Cause{f}, Options{Width: 80, Verbose: true}), "20m0s after the last change",
+		"Each step causes the next", "got remove-request", "context", line, "Runs have shown it.")
 }
 
 func TestSpinIsToldWithItsCauseOneCycleItsBugAndItsFix(t *testing.T) {
