@@ -32,6 +32,7 @@ var callersBesidesTheEvaluator = map[string]string{
 	"gyretest/subject.go: play.Run":                             "records the trace of a failure that has its verdict",
 	"internal/ziti/campaign/corpus/trace.go: play.Run":          "records the trace of a failure that has its verdict",
 	"internal/ziti/campaign/explanation/replay.go: play.Run":    "describes a failure that has its verdict",
+	"internal/ziti/campaign/probe/probe.go: play.Run":           "compares the runs of the two rafts, without checks",
 	"internal/ziti/campaign/regression/save.go: play.Run":       "saves a failure that has its verdict",
 	"internal/ziti/campaign/shrinkfile/shrinkfile.go: play.Run": "saves and resumes a failure that has its verdict",
 	"internal/ziti/report/runreport/playall.go: play.Run":       "makes the first run of a case",

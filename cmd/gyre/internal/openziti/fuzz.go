@@ -140,19 +140,18 @@ func (f *FuzzFlags) runCampaign(cmd *cobra.Command, config fuzz.Config, base *gi
 	if !f.JSON {
 		printer.Head()
 	}
-	result, err := fuzz.Run(ctx, config)
-	if err == nil {
+	result, err := fuzz.RunAndBlame(ctx, config, func(result *fuzz.Result) guilty.Options {
 		show := func(text string) { printer.Live.Show(func() string { return text }) }
 		begin := func() { printer.Pending(cmd.ErrOrStderr(), result) }
-		options := guilty.Options{Base: base, Progress: show, Begin: begin}
+		options := guilty.Options{Base: base, Progress: show, Begin: begin, Found: printEdit(cmd, printer.Live)}
 		if config.Corpus != "" && !config.NoJournal { // A new campaign would not blame the saved findings.
 			options.Resume = config.ResumeCommand()
 			if f.Base != "" { // The journal does not have it.
 				options.Resume += " --base " + cli.Quote(f.Base)
 			}
 		}
-		result.FindGuiltyHunks(ctx, options)
-	}
+		return options
+	})
 	if err == nil && base != nil {
 		printer.Live.Show(func() string { return "checking which changed statements the runs have reached" })
 		result.MeasureReach(ctx, &config, base, func(release string) string { return withRelease(cmd, release) })
@@ -177,6 +176,14 @@ func (f *FuzzFlags) runCampaign(cmd *cobra.Command, config fuzz.Config, base *gi
 		fuzzreport.CI(report, result, &config)
 	}
 	return f.CI.Finish(report, exitErr)
+}
+
+// printEdit returns the function that shows a guilty edit while the search for those of other findings goes on.
+func printEdit(cmd *cobra.Command, live *cli.Live) func(text string) {
+	return func(text string) {
+		live.Clear()
+		fmt.Fprint(cmd.ErrOrStderr(), text)
+	}
 }
 
 // withRelease returns the user's command with another release. It leaves out the flags that may not fit that one, and

@@ -73,6 +73,7 @@ func (f *Replay) Run(cmd *cobra.Command, args []string) error {
 		earlier := readBlames(f.Known)
 		guilty.Find(ctx, earlier.restore(summary.Failures()), guilty.Options{
 			LastGreen: earlier.LastGreen, Progress: func(text string) { live.Show(func() string { return text }) },
+			Found: printEdit(cmd, live),
 		})
 		summary.SetBlames()
 	}

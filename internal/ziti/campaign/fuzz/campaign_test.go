@@ -251,7 +251,10 @@ func TestDivergenceStopsCampaign(t *testing.T) {
 	}
 	r := run(t, c)
 	if !strings.HasSuffix(r.Diverged, "gave identical traces") || r.Seeds > 100 || r.Twice != 1 {
-		t.Errorf("%q after %d seeds", r.Diverged, r.Seeds)
+		t.Fatalf("%q after %d seeds", r.Diverged, r.Seeds)
+	}
+	if p := r.Verdict.Problems[0]; !strings.HasPrefix(p.Detail, "nondeterminism: ") {
+		t.Errorf("got %v", p)
 	}
 }
 

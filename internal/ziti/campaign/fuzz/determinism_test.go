@@ -4,6 +4,10 @@ import (
 	"strings"
 	"testing"
 
+	"gyre/internal/campaign"
+	"gyre/internal/cli"
+	"gyre/internal/finding"
+	"gyre/internal/ziti/campaign/replay"
 	"gyre/model"
 	"gyre/scenarios/plan"
 	"gyre/scenarios/play"
@@ -49,7 +53,38 @@ func TestRepeatedRunsCompareRaftImplementations(t *testing.T) {
 		}
 		return out, nil
 	}
-	if r := run(t, c); !strings.Contains(r.Diverged, "digest 0000000000000002 after 0 events, then 0000000000000001") {
-		t.Errorf("%d runs were played twice: %q", r.Twice, r.Diverged)
+	r := run(t, c)
+	if !strings.Contains(r.Diverged, "digest 0000000000000002 after 0 events, then 0000000000000001") {
+		t.Fatalf("%d runs were played twice: %q", r.Twice, r.Diverged)
+	}
+	edit := &finding.Blame{Commit: "0123456789", Hunks: []finding.Hunk{{File: "model/raftlog/lean.go", Line: 7}}}
+	problem := r.Verdict.Problems[0]
+	for want, b := range map[string]*finding.Blame{
+		"caused by model/raftlog/lean.go:7 (commit 01234567": edit,
+		"is not known: no history":                           {Inconclusive: "no history"},
+		"do what etcd's raft does":                           nil,
+		"Report this bug":                                    {Inconclusive: "it fails too", Old: true},
+	} {
+		r.Verdict.Problems[0] = problem
+		r.blameDisagreement(b)
+		text := campaign.Summary(r.Verdict.Problems, 1000)
+		if !strings.Contains(text, want) || !strings.Contains(text, "the two implementations of raft disagree") ||
+			strings.Contains(text, "nondeterminism") || strings.Contains(text, "Report") != (b != nil && b.Old) {
+			t.Errorf("want %q in: %s", want, text)
+		}
+	}
+}
+
+func TestAssertionThatAnEditMakesFailIsNoBugToReport(t *testing.T) {
+	edit := &finding.Blame{Hunks: []finding.Hunk{{File: "model/a.go"}}}
+	r := &Result{Tests: []*replay.File{{File: "edited"}, {File: "old"}}}
+	r.Tests[0].Finding.Blame = edit
+	for _, test := range r.Tests {
+		p := campaign.Problem{Outcome: cli.InternalError, Name: test.File, Remedy: "Report it."}
+		r.Verdict.Problems = append(r.Verdict.Problems, p)
+	}
+	r.blameAssertions()
+	if p := r.Verdict.Problems; !strings.Contains(p[0].Remedy, "revert the edit") || p[1].Remedy != "Report it." {
+		t.Errorf("got %v", p)
 	}
 }

@@ -33,6 +33,8 @@ type subject struct {
 	earlier  earlier // what a resumed campaign has done before
 
 	watch *watch // nil unless the campaign runs the newest release or ziti-fixed
+	// disagreement is the run in which the two implementations of raft have differed, or nil.
+	disagreement *explanation.Failure
 
 	own     []corpus.File          // the files in Config.Corpus; a resumed campaign takes out those that it has saved
 	entries map[string]corpus.File // the recordings that are about violations, by path
@@ -55,17 +57,25 @@ type subject struct {
 // Run runs a campaign on the model. It returns an error if something is wrong with the configuration or the corpus, and
 // with it the result so far if the campaign has begun. Interruptions, findings and nondeterminism are in the result.
 func Run(ctx context.Context, c Config) (*Result, error) {
+	s, err := openSubject(&c)
+	if err != nil {
+		return nil, err
+	}
+	return s.run(ctx)
+}
+
+func openSubject(c *Config) (*subject, error) {
 	if err := c.validate(); err != nil {
 		return nil, err
 	}
-	s := newSubject(&c)
+	s := newSubject(c)
 	if err := s.open(); err != nil {
 		return nil, err
 	}
 	if c.AgainstBase {
 		s.campaign.Base = s
 	}
-	return s.run(ctx)
+	return s, nil
 }
 
 func (s *subject) run(ctx context.Context) (*Result, error) {

@@ -88,10 +88,7 @@ func (s *subject) addFailures(r *runResult, runs *seedResult) (all []listed) {
 		// Nondeterminism makes all results unreliable, so the first case of it ends the campaign.
 		if run.diverged != "" && s.result.Diverged == "" {
 			s.result.Diverged = fmt.Sprintf("seed %s, %s: %s", runs.seed, run.outcome.Algorithm.Name, run.diverged)
-			r.Halt, r.Problems = true, append(r.Problems, campaign.Problem{
-				Outcome: cli.Nondeterministic, Name: "seed " + runs.seed.String(), Detail: "nondeterminism: " + s.result.Diverged,
-				Reason: "two runs of them differ", Remedy: "Report this bug in Gyre.",
-			})
+			r.Halt, r.Problems = true, append(r.Problems, s.divergence(runs.seed, run.outcome))
 		}
 		s.reportDoubts(runs.seed, run)
 		if run.Disagreement != nil {

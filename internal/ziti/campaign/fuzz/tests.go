@@ -82,10 +82,13 @@ func (r *Result) failures() iter.Seq2[string, *explanation.Failure] {
 	}
 }
 
-// FindGuiltyHunks adds to the failures of a campaign that has ended which hunks of a change cause them, and which of
-// them are reported as one.
-func (r *Result) FindGuiltyHunks(ctx context.Context, o guilty.Options) {
+// findGuiltyHunks adds to the failures of a campaign that has ended which hunks of a change cause them, and which of
+// them are reported as one. It does the first also for other, which is no finding, unless that is nil.
+func (r *Result) findGuiltyHunks(ctx context.Context, o guilty.Options, other *explanation.Failure) {
 	var all []*explanation.Failure
+	if other != nil {
+		all = append(all, other)
+	}
 	byFinding := map[string][]*explanation.Failure{}
 	for id, f := range r.failures() {
 		all, byFinding[id] = append(all, f), append(byFinding[id], f)

@@ -3,6 +3,7 @@ package guilty
 import (
 	"context"
 	"errors"
+	"flag"
 	"os"
 	"os/signal"
 	"time"
@@ -29,11 +30,16 @@ func InTest(t Test, failures []*explanation.Failure) {
 		defer cancel()
 	}
 	logged := time.Now()
-	Find(ctx, failures, Options{FromRoot: true, Progress: func(text string) {
+	o := Options{FromRoot: true, Progress: func(text string) {
 		const interval = 30 * time.Second
 		if time.Since(logged) >= interval {
 			logged = time.Now()
 			t.Log(text)
 		}
-	}})
+	}}
+	// Without -v, go test holds the log back until the report, which has the edit too.
+	if verbose := flag.Lookup("test.v"); verbose != nil && verbose.Value.String() != "false" {
+		o.Found = func(text string) { t.Log("\n" + text) }
+	}
+	Find(ctx, failures, o)
 }

@@ -12,6 +12,7 @@ import (
 	"strings"
 
 	"gyre/internal/campaign/blame"
+	"gyre/internal/cli"
 	"gyre/internal/finding"
 	"gyre/internal/gitbase"
 	"gyre/internal/ziti/campaign/checkout"
@@ -32,6 +33,8 @@ type Options struct {
 	FromRoot bool
 	Progress func(text string) // as in blame.Experiment
 	Resume   string            // as in blame.Experiment
+	// Found, which may be nil, receives the lines that show an edit, as soon as that is known to be guilty.
+	Found func(text string)
 	// Begin, which may be nil, is called once if there is an experiment, before it takes any time.
 	Begin func()
 }
@@ -60,6 +63,10 @@ func find(ctx context.Context, failures []*failure, o Options) {
 	head := func(ctx context.Context, root string) (*gitbase.Base, error) { return gitbase.LastCommit(ctx, root) }
 	e := &blame.Experiment{
 		Base: inCheckout(head), Since: inCheckout(lastAccepted), Role: b.roleOf, Progress: o.Progress, Resume: o.Resume,
+		IgnoresLayout: true, // The model has no global variables, and no run reads the position of a line.
+	}
+	if o.Found != nil {
+		e.Found = func(b *finding.Blame) { o.Found(explanation.Edit(b, cli.Width(cli.PageWidth))) }
 	}
 	if o.Base != nil && err == nil {
 		e.Since = blame.Against(o.Base)
@@ -95,6 +102,9 @@ func find(ctx context.Context, failures []*failure, o Options) {
 // isUnexpected reports whether a failure suggests a mistake in the model. Whoever searches an old release, or one that
 // has been given a bug or lacks a safeguard, expects to find something.
 func isUnexpected(f *explanation.Failure) bool {
+	if f.Sign == probe.RaftsAgree {
+		return true
+	}
 	a, _ := model.LookupAlgorithm(f.Algorithm)
 	return f.Bug == "" && a.Switches().Empty() && (a.Release.HasFixSwitches() || a.Release == model.Reference)
 }
@@ -123,7 +133,7 @@ func (b *builder) roleOf(c *gitbase.Change, f *gitbase.File) blame.Role {
 // describe returns a failure for the probe. Its cause is the one that it has in this program.
 func describe(f *explanation.Failure) (d probe.Failure, err error) {
 	d = probe.Failure{Algorithm: f.Algorithm, Scenario: f.Plan.String(), Sign: f.Sign, Limits: f.Limits}
-	if f.Limits != "" {
+	if f.Limits != "" || f.Sign == probe.RaftsAgree {
 		return d, nil
 	}
 	a, err := plan.Algorithm(f.Algorithm)

@@ -3,6 +3,7 @@
 package probe
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"slices"
@@ -32,6 +33,9 @@ type Failure struct {
 
 	About verdict.Subject // the terminator that is harmed, if that is known
 }
+
+// RaftsAgree is the Sign of a failure in which the lightweight raft and etcd's raft give different runs.
+const RaftsAgree = "rafts-agree"
 
 // A Request asks for runs of a failure's scenario.
 type Request struct {
@@ -134,13 +138,34 @@ func (f *Failure) run(p *plan.Plan, a model.Algorithm, run Run) (rerun.Outcome, 
 	if run.Retime {
 		retime(p)
 	}
-	d, err := decide(p, a)
+	outcome, err := f.judge(p, a)
 	if run.Retime && err != nil { // Two of its faults may now overlap in a way that no scenario may have.
 		return rerun.Unresolved, nil
-	} else if err != nil {
+	}
+	return outcome, err
+}
+
+func (f *Failure) judge(p *plan.Plan, a model.Algorithm) (rerun.Outcome, error) {
+	if f.Sign == RaftsAgree {
+		return compareRafts(p, a)
+	}
+	d, err := decide(p, a)
+	if err != nil {
 		return rerun.Unresolved, err
 	}
 	return OutcomeOf(causeIn(d, f.Sign) == f.Cause, d.Outcome.Limit == nil && !d.Fails()), nil
+}
+
+func compareRafts(p *plan.Plan, a model.Algorithm) (rerun.Outcome, error) {
+	o := options(a)
+	o.NoDigest, o.NoChecks = false, true
+	lean, leanErr := play.Run(p, o)
+	o.Lean = false
+	library, err := play.Run(p, o)
+	if err = cmp.Or(leanErr, err); err != nil {
+		return rerun.Unresolved, err
+	}
+	return OutcomeOf(lean.Digest != library.Digest || lean.Events != library.Events, true), nil
 }
 
 func decide(p *plan.Plan, a model.Algorithm) (*judge.Decision, error) {
