@@ -1,12 +1,16 @@
 package deciding
 
 import (
+	"encoding/json"
+	"errors"
+	"fmt"
 	"strings"
 	"testing"
 
 	"gyre/checker/verdict"
 	"gyre/internal/finding"
 	"gyre/internal/testkit/check"
+	"gyre/internal/testkit/longtest"
 	"gyre/internal/ziti/testkit/plantest"
 	"gyre/model"
 	"gyre/scenarios/play"
@@ -51,6 +55,44 @@ func TestEventIsAboutTheHarmedTerminator(t *testing.T) {
 	}
 	check.Equal(t, "a fix that does not act", ForBugs(o, verdict.Subject{}, "S47"), nil)
 	check.Equal(t, "a bug without a switch", ForBugs(o, verdict.Subject{}, "B01"), nil)
+}
+
+func TestEventIsFoundAfterAThousandRestarts(t *testing.T) {
+	longtest.BeforeMerge(t, "it runs a long scenario five times")
+	scenario := "cluster controllers=1 routers=1\nservice db on rtr1\nservice web on rtr1\n"
+	for minute := 1; minute <= 1000; minute++ {
+		scenario += fmt.Sprintf("%dm restart rtr1\n", minute)
+	}
+	scenario += "1001m touch web\nsettle 5m\n"
+	// The steps of an edit come from another program.
+	sent := func(algorithm string) (steps []Step) {
+		text, err := json.Marshal(logOf(t, scenario, algorithm, verdict.Subject{}))
+		check.Must(t, errors.Join(err, json.Unmarshal(text, &steps)))
+		return steps
+	}
+	o := plantest.Play(t, plantest.Parse(t, scenario), "ziti-2.1.0", play.Options{Lean: true})
+	for name, e := range map[string]*finding.Event{
+		"bug": ForBugs(o, verdict.Subject{}, "S31"), "edit": ForEdit(sent("ziti-2.1.0"), sent("ziti-2.1.0-S31"), nil, samePlace),
+	} {
+		if e == nil || int(e.At.Minutes()) != 1001 || e.File == "" {
+			t.Errorf("%s: got %+v, want an event with a line in minute 1001", name, e)
+		}
+	}
+}
+
+func TestLogHasStacksOnlyWhereTheyAreNeeded(t *testing.T) {
+	const needed = sim.Time(sim.Minute)
+	log, stacks := &Log{needsStacks: func(at sim.Time) bool { return at >= needed }}, 0
+	p := plantest.Parse(t, "cluster controllers=1 routers=1\nservice web on rtr1\n1m restart rtr1\nsettle 1m\n")
+	plantest.Play(t, p, "ziti-2.1.0", play.Options{Observers: []sim.Observer[model.Msg]{log}})
+	fillStacks(log.Steps())
+	for _, s := range log.Steps() {
+		for _, a := range s.Actions {
+			check.Equal(t, "stack at "+s.At.String(), a.Stack != nil, s.At >= needed)
+			stacks += len(a.Stack)
+		}
+	}
+	check.Equal(t, "any stacks", stacks > 0, true)
 }
 
 // run returns steps, a second apart, in which a router responds to the input before each colon with the actions after it.

@@ -23,41 +23,71 @@ import (
 // at which the model asks for their fix. It returns nil if the algorithm has no switch for these bugs, or if the fix
 // changes nothing for that terminator.
 func ForBugs(failed *play.Outcome, about verdict.Subject, bugs ...string) *finding.Event {
+	fixed, ok := WithFixes(failed.Algorithm, bugs...)
+	if !ok || failed.Fault != nil {
+		return nil
+	}
+	return between(failed, failed.As(fixed, play.Supposed{}), Log{About: about, until: endOfHarm(failed)}, "With the fix")
+}
+
+// WithFixes returns an algorithm without the named bugs. ok is false if it has a switch for none of them.
+func WithFixes(a model.Algorithm, bugs ...string) (fixed model.Algorithm, ok bool) {
 	var switches model.Switches
 	for _, row := range model.SwitchTable(model.KnownBug, model.SuspectFix) {
 		if slices.Contains(bugs, row.Name) {
 			switches = switches.With(row.Switch)
 		}
 	}
-	on := failed.Algorithm.Switches()
-	fixed, err := failed.Algorithm.WithSwitches(
-		on.Union(switches.OfKind(model.SuspectFix)).Minus(switches.OfKind(model.KnownBug)))
-	if err != nil || fixed.Switches() == on || failed.Fault != nil {
-		return nil
+	on := a.Switches()
+	fixed, err := a.WithSwitches(on.Union(switches.OfKind(model.SuspectFix)).Minus(switches.OfKind(model.KnownBug)))
+	return fixed, err == nil && fixed.Switches() != on
+}
+
+// endOfHarm returns a time well after the last violation of a run has ended. It returns 0 if there is none, or if one
+// lasts. What happens later cannot have decided them.
+func endOfHarm(o *play.Outcome) (end sim.Time) {
+	for _, v := range o.Report.Verdicts {
+		if v.Status != verdict.Violated {
+			continue
+		}
+		if v.Going || v.Rung == verdict.Deadline && !v.Over {
+			return 0
+		}
+		end = max(end, v.At.Add(v.Length+sim.Hour))
 	}
-	return Between(failed, failed.As(fixed, play.Supposed{}), about, "With the fix")
+	return end
 }
 
 // Between returns the first event in which a run differs from one of another algorithm, or nil. If the two differ only
 // in switches, its line is the one at which the model asks for those. inOther introduces what the other run does.
 func Between(run, other *play.Outcome, about verdict.Subject, inOther string) *finding.Event {
-	var switches model.Switches
+	return between(run, other, Log{About: about}, inOther)
+}
+
+// between is Between with copies of an empty log.
+func between(run, other *play.Outcome, empty Log, inOther string) *finding.Event {
 	if a, b := run.Algorithm, other.Algorithm; a.Release == b.Release {
-		switches = a.Switches().Minus(b.Switches()).Union(b.Switches().Minus(a.Switches()))
+		empty.switches = a.Switches().Minus(b.Switches()).Union(b.Switches().Minus(a.Switches()))
 	}
 	steps := func(o *play.Outcome) []Step {
-		log := &Log{About: about, switches: switches}
+		log := new(empty)
 		play.Watch(o, func(*model.Config) sim.Observer[model.Msg] { return log }, log.IsFull)
 		return log.Steps()
 	}
-	switch d := firstDifference(steps(run), steps(other)); {
-	case d == nil:
+	empty.needsStacks = func(sim.Time) bool { return false }
+	d := firstDifference(steps(run), steps(other))
+	switch {
+	case d == nil, empty.until > 0 && d.step().At.Add(tolerance) > empty.until: // Its counterpart may not be logged.
 		return nil
-	case switches.Empty():
-		return d.event(inOther, d.places(func(p Place) Place { return p })[0])
-	default:
+	case !empty.switches.Empty():
 		return d.event(inOther, d.askedAt())
 	}
+	// Only the stacks name a line, and now it is known which steps need them.
+	empty.needsStacks = func(at sim.Time) bool {
+		return d.failing != nil && at == d.failing.At || d.other != nil && at == d.other.At
+	}
+	traced := firstDifference(steps(run), steps(other))
+	return traced.event(inOther, traced.places(func(p Place) Place { return p })[0])
 }
 
 // ForEdit returns the event at which an edit of the model decides a run, given the steps with and without it. Its line
@@ -91,6 +121,12 @@ const tolerance = 100 * sim.Millisecond
 // firstDifference returns the step that decides, or nil if none differs. A timer that is merely set decides nothing.
 // But it shows in which kind of node the runs begin to differ, and what differs in others only follows from that.
 func firstDifference(failing, other []Step) *difference {
+	fillStacks(failing)
+	fillStacks(other)
+	loggedUntil := min(endOfLog(failing), endOfLog(other))
+	for len(failing) > 0 && len(other) > 0 && failing[0].isSame(&other[0]) {
+		failing, other = failing[1:], other[1:]
+	}
 	earliest := func(role string, counts func(Action) bool) (first *difference) {
 		for _, node := range nodesOf(slices.Concat(failing, other), role) {
 			d := differenceAt(stepsOf(failing, node, counts), stepsOf(other, node, counts))
@@ -98,7 +134,7 @@ func firstDifference(failing, other []Step) *difference {
 				first = d
 			}
 		}
-		if first == nil || !isLogged(failing, first.step().At) || !isLogged(other, first.step().At) {
+		if first == nil || first.step().At > loggedUntil {
 			return nil
 		}
 		return first
@@ -110,9 +146,13 @@ func firstDifference(failing, other []Step) *difference {
 	return cmp.Or(earliest(roleOf(first.step().Node), func(a Action) bool { return !a.isBookkeeping() }), first)
 }
 
-// isLogged reports whether the steps of a log would include one at the given time.
-func isLogged(steps []Step, at sim.Time) bool {
-	return len(steps) < maxSteps || at <= steps[len(steps)-1].At
+// endOfLog returns the time up to which a log has all steps of its run. The programs that are built from earlier
+// revisions cut every log at stormSteps, and do not mark that.
+func endOfLog(steps []Step) sim.Time {
+	if n := len(steps); n == stormSteps || n > 0 && steps[n-1].IsCut {
+		return steps[n-1].At
+	}
+	return sim.Never
 }
 
 // nodesOf returns the nodes that take steps. Unless role is empty, they must have that.
@@ -199,6 +239,11 @@ func (s *Step) distance(other *Step) sim.Duration {
 	return max(s.At, other.At).Sub(min(s.At, other.At))
 }
 func (s *Step) isNear(other *Step) bool { return s.distance(other) <= tolerance }
+
+func (s *Step) isSame(other *Step) bool {
+	return s.At == other.At && s.Node == other.Node && s.Input == other.Input &&
+		slices.EqualFunc(s.Actions, other.Actions, Action.isLike)
+}
 
 func (s *Step) isLike(other *Step) bool {
 	return s.Input == other.Input && len(onlyIn(s, other))+len(onlyIn(other, s)) == 0

@@ -21,6 +21,7 @@ type Step struct {
 	Node    string
 	Input   string // follows the name of the node, as in "receives create-reply (ok)"
 	Actions []Action
+	IsCut   bool `json:",omitzero"` // the log ends with this step, although the run goes on
 
 	question // at the end of the step
 }
@@ -35,7 +36,10 @@ type question struct {
 type Action struct {
 	Text  string
 	Count int
-	Stack []Place // of the first, innermost frame first
+	// Stack is that of the first, innermost frame first. To keep a long log small, it is set only in the earliest action
+	// with each StackID.
+	Stack   []Place `json:",omitzero"`
+	StackID int     `json:",omitzero"`
 
 	question // before the first
 }
@@ -50,15 +54,22 @@ func (a Action) String() string {
 
 func (a Action) isLike(b Action) bool { return a.Text == b.Text && a.Count == b.Count }
 
-// maxSteps is the number of steps after which a log ignores the rest of its run. Only storms have more.
-const maxSteps = 20_000
+// A log ignores the rest of its run after stormSteps steps without an outside event, and after maxSteps in all.
+const (
+	stormSteps = 20_000
+	maxSteps   = 300_000
+)
 
 // A Log is an observer that collects the steps of one run.
 type Log struct {
 	// About is the terminator of interest. The log leaves out what concerns only other services or routers.
 	About verdict.Subject
 
-	switches  model.Switches        // whose questions are recorded
+	switches model.Switches // whose questions are recorded
+	// needsStacks, unless it is nil, selects the steps whose actions get stacks. Those cost several times the run.
+	needsStacks func(sim.Time) bool
+	until       sim.Time // at which the log is full, unless it is 0
+
 	questions []question            // for the effects of the current step that are still to come
 	asked     map[string]Place      // the last question of each node, and under "" that of any
 	others    map[model.TermID]bool // the terminators that are left out
@@ -66,6 +77,10 @@ type Log struct {
 	peers  map[end]string // the names of the nodes at the other ends
 	steps  []Step
 	config *model.Config
+
+	now        sim.Time
+	sinceEvent int            // the number of steps since the last outside event
+	stackIDs   map[caller]int // from 1
 
 	current Step
 	isNoise bool // the current step counts only if it has an action
@@ -81,17 +96,23 @@ type end struct {
 // Steps returns the steps so far.
 func (l *Log) Steps() []Step {
 	l.endStep()
+	if l.hasTooManySteps() {
+		l.steps[len(l.steps)-1].IsCut = true
+	}
 	return l.steps
 }
 
 // Restart implements play.Restarter.
-func (l *Log) Restart() { *l = Log{About: l.About, switches: l.switches} }
+func (l *Log) Restart() {
+	*l = Log{About: l.About, switches: l.switches, needsStacks: l.needsStacks, until: l.until}
+}
 
 // NewProcess implements play.ProcessObserver.
 func (l *Log) NewProcess(_ sim.NodeID, cfg *model.Config) {
 	l.config = cfg
 	if l.peers == nil {
 		l.peers, l.others, l.asked = map[end]string{}, map[model.TermID]bool{}, map[string]Place{}
+		l.stackIDs = map[caller]int{}
 	}
 	if !l.switches.Empty() {
 		cfg.Asked = l.ask
@@ -135,22 +156,33 @@ func (l *Log) isOther(m *model.Msg) bool {
 }
 
 // Event implements sim.Observer.
-func (l *Log) Event(sim.Time, sim.Outside) { l.endStep() }
-
-// Requested implements sim.EffectTracer.
-func (l *Log) Requested() {
+func (l *Log) Event(sim.Time, sim.Outside) {
+	l.endStep()
 	if !l.IsFull() {
-		l.tracer.Requested()
-		l.questions = append(l.questions, l.current.question)
+		l.sinceEvent = 0
 	}
 }
 
+// Requested implements sim.EffectTracer.
+func (l *Log) Requested() {
+	if l.IsFull() {
+		return
+	}
+	if l.needsStacks == nil || l.needsStacks(l.current.At) {
+		l.tracer.Requested()
+	}
+	l.questions = append(l.questions, l.current.question)
+}
+
 // IsFull reports whether the log ignores the rest of its run.
-func (l *Log) IsFull() bool { return len(l.steps) >= maxSteps }
+func (l *Log) IsFull() bool { return l.hasTooManySteps() || l.until > 0 && l.now > l.until }
+
+func (l *Log) hasTooManySteps() bool { return l.sinceEvent >= stormSteps || len(l.steps) >= maxSteps }
 
 // Input implements sim.Observer.
 func (l *Log) Input(s sim.Stamp, in *sim.Input[model.Msg]) {
 	l.endStep()
+	l.now = s.At
 	if l.IsFull() {
 		return
 	}
@@ -167,6 +199,7 @@ func (l *Log) Input(s sim.Stamp, in *sim.Input[model.Msg]) {
 func (l *Log) endStep() {
 	if l.current.Input != "" && (!l.isNoise || l.current.Actions != nil) {
 		l.steps = append(l.steps, l.current)
+		l.sinceEvent++
 	}
 	l.current = Step{}
 }
@@ -186,7 +219,26 @@ func (l *Log) Effect(s sim.Stamp, e *sim.Effect[model.Msg]) {
 	case i >= 0:
 		actions[i].Count++
 	default:
-		l.current.Actions = append(actions, Action{Text: text, Count: 1, Stack: from.places(), question: asked})
+		action := Action{Text: text, Count: 1, StackID: l.stackIDs[from], question: asked}
+		if action.StackID == 0 {
+			action.Stack, action.StackID = from.places(), len(l.stackIDs)+1
+			l.stackIDs[from] = action.StackID
+		}
+		l.current.Actions = append(actions, action)
+	}
+}
+
+// fillStacks gives every action the stack that only the earliest with its StackID has.
+func fillStacks(steps []Step) {
+	stacks := map[int][]Place{}
+	for _, s := range steps {
+		for i := range s.Actions {
+			if a := &s.Actions[i]; a.Stack != nil {
+				stacks[a.StackID] = a.Stack
+			} else {
+				a.Stack = stacks[a.StackID]
+			}
+		}
 	}
 }
 
