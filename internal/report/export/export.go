@@ -2,6 +2,7 @@
 package export
 
 import (
+	"fmt"
 	"io"
 	"strings"
 	"time"
@@ -17,6 +18,24 @@ type Format struct {
 	Name, Help string
 	Write      func(io.Writer, *recording.Run) error
 	pattern    string // see reportfile.Kind
+	limit      Size   // a field that is 0 has no limit
+}
+
+// A Size is that of a scenario.
+type Size struct{ Hosts, Terminators int }
+
+// Admit returns an error if a scenario is too large for the format. The formats with a limit repeat something about the
+// whole cluster for each event, so that their files grow with the square of its size.
+func (f Format) Admit(s Size) error {
+	const text = "%d %s are over the limit of %d, since the file grows with the square of their number " +
+		"(gyre shrink makes a failure smaller, and perfetto and ndjson have no limit)"
+	switch {
+	case f.limit.Hosts > 0 && s.Hosts > f.limit.Hosts:
+		return fmt.Errorf(text, s.Hosts, "hosts", f.limit.Hosts)
+	case f.limit.Terminators > 0 && s.Terminators > f.limit.Terminators:
+		return fmt.Errorf(text, s.Terminators, "terminators", f.limit.Terminators)
+	}
+	return nil
 }
 
 // Kind returns the kind of the format's files.
@@ -28,14 +47,14 @@ func (f Format) Kind() reportfile.Kind {
 func Formats() []Format {
 	return []Format{
 		{"perfetto", "hosts, messages and states over time, for ui.perfetto.dev", Perfetto,
-			`^\{"displayTimeUnit":"ms","traceEvents":\[\{[^{]*\{"name":"the cluster"\}`},
+			`^\{"displayTimeUnit":"ms","traceEvents":\[\{[^{]*\{"name":"the cluster"\}`, Size{}},
 		{"otlp", "what led to what, as OpenTelemetry traces, for Jaeger and others", recentSpans,
-			`^\{"resourceSpans":.{0,200}"scope":\{"name":"gyre"\}`},
-		{"ndjson", "each event as a line of JSON, for jq", Lines, `^\{"number":0,"at_us":`},
+			`^\{"resourceSpans":.{0,200}"scope":\{"name":"gyre"\}`, Size{}},
+		{"ndjson", "each event as a line of JSON, for jq", Lines, `^\{"number":0,"at_us":`, Size{}},
 		{"shiviz", "each event with its vector clock, for ShiViz", ShiViz,
-			`^\(\?<host>\\S\*\) \(\?<clock>`},
+			`^\(\?<host>\\S\*\) \(\?<clock>`, Size{Hosts: 50}},
 		{"itf", "terminators, objects and faults, state by state, as model checkers write a run", States,
-			`^\{"#meta":\{"format":"ITF","source":"gyre"\}`},
+			`^\{"#meta":\{"format":"ITF","source":"gyre"\}`, Size{Terminators: 200}},
 	}
 }
 

@@ -54,6 +54,17 @@ rtr1 {"ctl1":3,"rtr1":3}`
 	}
 }
 
+func TestStatesRefusesARunThatIsTooLargeBeforeWriting(t *testing.T) {
+	run, value := new(recording.Run), strings.Repeat("x", 1000)
+	for at := range sim.Time(1000) {
+		run.Tracks = append(run.Tracks, &recording.Track{Changes: []recording.Change{{At: at, Value: value}}})
+	}
+	var b strings.Builder
+	if err := export.States(&b, run); err == nil || !strings.Contains(err.Error(), "over the limit") || b.Len() > 0 {
+		t.Errorf("the error is %v, after %d bytes", err, b.Len())
+	}
+}
+
 // TestStatesHasOneStatePerChange: there is a state for each change of a terminator or of the leader, with what is
 // believed from then on.
 func TestStatesHasOneStatePerChange(t *testing.T) {

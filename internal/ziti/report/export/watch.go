@@ -170,6 +170,9 @@ func logFiles(dir string, p *plan.Plan, runOptions []play.Options) (paths []map[
 // If there are several runs, the release is added to each file name.
 func toFile(f export.Format) func(string, *plan.Plan, []play.Options) (finishFunc, error) {
 	return func(path string, p *plan.Plan, runOptions []play.Options) (finishFunc, error) {
+		if err := f.Admit(sizeOf(p)); err != nil {
+			return nil, cli.Usage("--export %s: %w", f.Name, err)
+		}
 		var outputs []reportfile.Output
 		var recorders []*clusterrecording.Cluster
 		for i := range runOptions {
@@ -192,6 +195,13 @@ func toFile(f export.Format) func(string, *plan.Plan, []play.Options) (finishFun
 			return nil
 		}, reportfile.Check(outputs)
 	}
+}
+
+// sizeOf returns the size with which a scenario starts. Each program counts as one terminator.
+func sizeOf(p *plan.Plan) export.Size {
+	size := export.Size{Hosts: len(p.Names().Nodes) - 1, Terminators: p.SDKCount()}
+	p.EachHosted(func(_ string, _ sim.NodeID, count int) { size.Terminators += count })
+	return size
 }
 
 // A drawFunc draws a failure in some runs. Its error says what the runs lack.

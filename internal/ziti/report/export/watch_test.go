@@ -1,9 +1,11 @@
 package export
 
 import (
+	"fmt"
 	"io"
 	"os"
 	"path/filepath"
+	"strings"
 	"testing"
 
 	"gyre/internal/report/export"
@@ -13,6 +15,28 @@ import (
 	"gyre/scenarios/plan"
 	"gyre/scenarios/play"
 )
+
+func TestScenarioOverTheLimitOfAFormatIsRefusedBeforeItRuns(t *testing.T) {
+	for _, c := range []struct {
+		format            string
+		routers, services int
+		want              string
+	}{
+		{"itf", 20, 10, ""}, {"itf", 3, 67, "201 terminators are over the limit of 200"},
+		{"shiviz", 47, 100, ""}, {"shiviz", 48, 1, "51 hosts are over the limit of 50"},
+		{"perfetto", 100, 100, ""},
+	} {
+		p, err := plan.Parse("a", fmt.Sprintf("# a\ncluster controllers=3 routers=%d\nservices %d on routers\nsettle 1s\n",
+			c.routers, c.services))
+		if err != nil {
+			t.Fatal(err)
+		}
+		_, err = Watch([]string{c.format + "=" + filepath.Join(t.TempDir(), "out")}, p, make([]play.Options, 1))
+		if (err == nil) != (c.want == "") || !strings.Contains(fmt.Sprint(err), c.want) {
+			t.Errorf("%+v: got %v", c, err)
+		}
+	}
+}
 
 func TestFailedExportLeavesTheOldFile(t *testing.T) {
 	path := filepath.Join(t.TempDir(), "run.json")
