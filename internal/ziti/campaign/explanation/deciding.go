@@ -1,6 +1,7 @@
 package explanation
 
 import (
+	"cmp"
 	"slices"
 	"time"
 
@@ -11,7 +12,8 @@ import (
 )
 
 // decidingEvent returns the first step in which the run differs from the one without the guilty edit, or with the fix
-// of the bug. It returns nil if no such run is known.
+// of the bug. It returns nil if no such run is known. If the bug was named in a smaller scenario, the event is one of
+// that scenario.
 func (f *Failure) decidingEvent() *finding.Event {
 	if f.Blame.IsKnown() {
 		return f.Blame.Event
@@ -23,13 +25,21 @@ func (f *Failure) decidingEvent() *finding.Event {
 		}
 	}
 	if o, err := f.run(); err == nil && bugs != nil && f.Registry == nil && !f.isCompared {
-		about := f.Subject
+		about, o := f.Subject, cmp.Or(f.advice.Smaller, o)
 		if v := o.Report.Verdict(f.Sign); v.Status == verdict.Violated {
 			about = v.Subject
 		}
 		f.deciding, f.isCompared = deciding.ForBugs(o, about, bugs...), true
 	}
 	return f.deciding
+}
+
+// decidingScope returns the words that name the run of the deciding event, unless that is the run of the failure.
+func (f *Failure) decidingScope() string {
+	if f.advice.Smaller == nil || f.Blame.IsKnown() {
+		return ""
+	}
+	return " in the smaller scenario"
 }
 
 // Picture returns the steps of a failure's report for a page, or nil. The deciding one is marked.
@@ -43,7 +53,7 @@ func (c Cause) Picture() *explain.Explanation {
 		e = f.events(maxEvents)
 	}
 	if d := f.decidingEvent(); d != nil {
-		e = withDecidingStep(e, d)
+		e = withDecidingStep(e, d, f.decidingScope())
 	}
 	for i := 0; e != nil && i < len(e.Steps); i++ {
 		e.Steps[i].At = e.Steps[i].At.Truncate(time.Millisecond)
@@ -52,13 +62,13 @@ func (c Cause) Picture() *explain.Explanation {
 }
 
 // withDecidingStep adds an event to e, which may be nil, as its only marked step.
-func withDecidingStep(e *explain.Explanation, d *finding.Event) *explain.Explanation {
+func withDecidingStep(e *explain.Explanation, d *finding.Event, scope string) *explain.Explanation {
 	if e == nil {
 		e = &explain.Explanation{Summary: "The deciding event"}
 	}
 	step := explain.Step{
 		Kind: explain.Event, Decides: true, At: d.At.Round(time.Millisecond), Actor: d.Node, Text: d.Text,
-		Note: "This decides. " + d.Other + ".",
+		Note: "This decides" + scope + ". " + d.Other + ".",
 	}
 	if d.File != "" {
 		step.Stack = []explain.Frame{{File: d.File, Line: d.Line, Function: d.Function, Source: d.Source}}

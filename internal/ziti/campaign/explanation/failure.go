@@ -188,23 +188,32 @@ func (c Cause) Title() string {
 }
 
 // symptom says what a user would notice. That nodes do not converge or agree says little, so for that it runs the
-// scenario and looks for a violation that says more.
+// scenario and looks for a violation that says more. The run also tells the two kinds of spins apart.
 func (f *Failure) symptom() string {
 	sign := f.Sign
 	if sign == verdict.Fault && f.Registry != nil {
 		return "The registry panics, or makes an assertion fail"
 	}
-	if sign != "converges" && sign != "agree" {
+	isVague := sign == "converges" || sign == "agree"
+	if !isVague && sign != "no-spin" {
 		return Symptom(sign)
 	}
-	if o, err := f.run(); err == nil {
-		for _, property := range o.Violated() {
-			if rankOf(property) < rankOf(sign) {
-				sign = property
-			}
+	o, err := f.run()
+	if err != nil {
+		return Symptom(sign)
+	}
+	for _, property := range o.Violated() {
+		if isVague && rankOf(property) < rankOf(sign) {
+			sign = property
 		}
 	}
-	return Symptom(sign)
+	switch v := o.Report.Verdict(sign); {
+	case sign != "no-spin" || v.Status != verdict.Violated:
+		return Symptom(sign)
+	case v.Problem == rewritten:
+		return updatedForEver
+	}
+	return recreatedForEver
 }
 
 // State returns the state of the cause, which is new if any of its failures is.

@@ -6,15 +6,27 @@ import (
 	"testing"
 
 	"gyre/checker"
+	"gyre/checker/verdict"
 	"gyre/internal/finding"
 	"gyre/internal/ziti/campaign/corpus"
 	"gyre/scenarios/plan"
+	"gyre/scenarios/play"
 )
 
 func TestEveryPropertyHasASymptom(t *testing.T) {
 	for _, p := range checker.AllProperties() {
 		if rankOf(p.Name) == len(symptoms) {
 			t.Errorf("add a row for %s to symptoms: what would a user of the cluster notice?", p.Name)
+		}
+	}
+}
+
+func TestTitleOfASpinSaysWhatRepeats(t *testing.T) {
+	for problem, want := range map[string]string{"": "is created and deleted over", "rewritten": "is updated over"} {
+		v := verdict.Verdict{Property: "no-spin", Status: verdict.Violated, Problem: problem}
+		f := &Failure{Sign: "no-spin", Outcome: &play.Outcome{Report: checker.Report{Verdicts: []verdict.Verdict{v}}}}
+		if got := (Cause{f}).Title(); !strings.Contains(got, want) {
+			t.Errorf("got %q, want %q in it", got, want)
 		}
 	}
 }

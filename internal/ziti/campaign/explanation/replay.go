@@ -132,9 +132,12 @@ func (f *Failure) watch() timeline {
 			log.until = sim.Never
 		}
 	}
+	// A replay cannot skip heartbeats. If the run has done so, nothing else follows its number of events.
+	events := uint64(0)
+	isOver := func() bool { events++; return events >= o.Events && !o.Stopped }
 	log.Restart()
 	f.log = log
-	play.Watch(o, func(*model.Config) sim.Observer[model.Msg] { return log }, nil)
+	play.Watch(o, func(*model.Config) sim.Observer[model.Msg] { return log }, isOver)
 	f.log = nil
 	log.endStep()
 	if f.IsOfCheck {

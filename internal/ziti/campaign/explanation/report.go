@@ -61,6 +61,7 @@ func Report(c Cause, o Options) string {
 	}
 	r.addField("bug", bugs...)
 	r.addField("fix", fixes...)
+	r.addSmaller(f.diagnosis())
 	r.addField("next", f.nextStep()...)
 	if f.Command != "" {
 		r.addLines(indent + label("reproduce") + cli.Printable(f.Command))
@@ -275,7 +276,7 @@ func (r *report) addEvents(f *Failure) {
 		r.add(most, enoughRows, func(n int) []string { return r.table(f.events(n)) })
 	}
 	if e := f.decidingEvent(); e != nil {
-		lines := []string{indent + "Deciding event:"}
+		lines := []string{indent + "Deciding event" + f.decidingScope() + ":"}
 		for _, line := range e.Lines(r.Width - 2*len(indent)) {
 			lines = append(lines, indent+indent+line)
 		}
@@ -306,6 +307,19 @@ func (r *report) addChains(f *Failure) {
 			shown = append(shown, v.Chain)
 			chain.Summary = "Each step causes the next, up to the violation of " + v.Property
 			r.addLines(r.table(chain)...)
+		}
+	}
+}
+
+// addSmaller says so if the bug and its fix were looked for in a smaller scenario, which a verbose report shows.
+func (r *report) addSmaller(a advice.Advice) {
+	if a.Smaller == nil {
+		return
+	}
+	r.addField("tried in", a.DescribeSmaller()+".")
+	if r.Verbose {
+		for _, step := range scenarioLines(a.Smaller.Plan) {
+			r.addLines(r.wrapped(indent+label(""), step)...)
 		}
 	}
 }

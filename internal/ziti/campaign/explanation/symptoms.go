@@ -13,7 +13,7 @@ type symptom struct {
 // symptoms are ordered by how much they tell about a failure that has several.
 var symptoms = []symptom{
 	{"An assertion of the model fails", []string{"fault"}, false},
-	{"A terminator is created and deleted over and over", []string{"no-spin"}, true},
+	{"A terminator is created and deleted, or updated, over and over", []string{"no-spin"}, true},
 	{"A terminator that is in use is deleted", []string{"valid-delete", "own-delete"}, false},
 	{"A service stays without one of its terminators", []string{"never-gives-up", "no-missing"}, false},
 	{"A terminator that nobody hosts stays, so calls to it fail", []string{"no-orphan"}, false},
@@ -41,6 +41,14 @@ var symptoms = []symptom{
 	{"A terminator loses the precedence that an operator gave it", []string{"keeps-cost"}, false},
 	{"The cluster does not settle in time for a verdict", []string{"undecided"}, true},
 }
+
+// These are the symptoms of no-spin once its verdict is known.
+const (
+	recreatedForEver = "A terminator is created and deleted over and over"
+	updatedForEver   = "A terminator is updated over and over"
+
+	rewritten = "rewritten" // the Problem of a verdict with the second symptom
+)
 
 // rankOf returns the index of the symptom of a sign, or the number of symptoms if it has none.
 func rankOf(sign string) int {

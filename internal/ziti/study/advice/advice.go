@@ -1,7 +1,8 @@
 // Package advice tells an operator which bug is behind a failure of the OpenZiti model, and what to upgrade to.
 //
 // Advice is simulated before it is given. The advised version has passed the scenario with several seeds, and a rolling
-// upgrade to it has left the scenario's cluster working.
+// upgrade to it has left the scenario's cluster working. The trials for a large scenario are made in a smaller one that
+// fails in the same way, and the advice says so.
 package advice
 
 import (
@@ -13,6 +14,7 @@ import (
 
 	"gyre/checker/verdict"
 	"gyre/internal/ziti/campaign/attribution"
+	"gyre/internal/ziti/campaign/deciding"
 	"gyre/internal/ziti/campaign/judge"
 	"gyre/internal/ziti/study/doubt"
 	"gyre/internal/ziti/trial"
@@ -29,12 +31,17 @@ type Adviser struct {
 	Focus     sim.Time      // as in the play.Options of the failures
 	Events    uint64        // likewise
 	Trials    *doubt.Trials // the caller's cache of runs, or nil
+	Budget    uint64        // events of all trials; 0 is ten million
 
 	results    map[setupKey]map[sim.Seed]result
 	doubts     map[doubtKey]string
-	openBugs   map[string][]string       // by release and property
-	lengthened map[*plan.Plan]*plan.Plan // see untilVerdict
-	spent      uint64                    // events of the trials
+	openBugs   map[string][]string   // by release and property
+	lengthened map[string]*plan.Plan // see untilVerdict
+	cache      *trial.Cache          // see runner
+	spent      uint64                // events of the trials
+	refusals   int                   // of trials, by the budget
+	parent     *Adviser              // of the whole scenario, if Plan is a smaller one
+	reserved   uint64                // events that are kept for the adviser of a smaller scenario
 }
 
 // A Failure is a run of the scenario that violates a property.
@@ -82,6 +89,8 @@ type Advice struct {
 	Bugs    []Diagnosis
 	Unnamed error    // why Bugs is empty
 	Upgrade *Upgrade // nil if later versions have no bearing on the failure, or there are none
+	// Smaller is the run of a smaller scenario in which the bugs and the upgrade were looked for, or nil.
+	Smaller *play.Outcome
 }
 
 // OfBug returns what the catalogue says about a bug that attribution has named. It runs nothing.
@@ -117,20 +126,80 @@ func (a Advice) Texts() (bugs, fixes []string) {
 const olderRelease = "older-release"
 
 // Advise names the bugs behind a failure, and looks for a version without it.
-func (a *Adviser) Advise(f Failure) (advice Advice) {
-	var names []string
-	if a.Plan.OwnVersion() == "" || !attribution.Covers(f.Algorithm) { // Switches have no effect on pinned nodes.
-		rerun := a.rerun(f, a.Plan.SettingsFor(f.Version, f.Set...))
-		names, advice.Unnamed = attribution.Diagnose(f.Outcome, f.Property, rerun)
+func (a *Adviser) Advise(f Failure) Advice {
+	s := &search{Adviser: a, failure: f, version: f.releasedAs()}
+	if run := a.smallerRun(f); run != nil {
+		if advice, ok := a.adviseOnSmaller(s, run); ok {
+			return advice
+		}
 	}
-	advice.Bugs = describe(names, "")
-	if version := f.releasedAs(); version != "" && !areClientFaults(names) {
-		s := &search{Adviser: a, failure: f, version: version, bugs: advice.Bugs}
+	return s.advise(s.diagnose())
+}
+
+// diagnose names the bugs that attribution finds behind the failure.
+func (s *search) diagnose() ([]string, error) {
+	f := s.failure
+	if s.Plan.OwnVersion() != "" && attribution.Covers(f.Algorithm) { // Switches have no effect on pinned nodes.
+		return nil, nil
+	}
+	return s.attribute(s.failingSetup(), f.Outcome)
+}
+
+func (s *search) failingSetup() setup {
+	f := s.failure
+	return setup{s.Plan, f.Algorithm, s.Plan.SettingsFor(f.Version, f.Set...), s.Focus}
+}
+
+// attribute names the bugs behind a failing run of a setup, with at most half of the budget that is left. A trial that
+// was refused says nothing about its fix, so only a single name then stands, if its fix cures that run. It comes with
+// errFewSeeds.
+func (s *search) attribute(in setup, failed *play.Outcome) ([]string, error) {
+	spared, isCutShort, rerun := s.left()/2, false, s.rerun(s.failure, in.set)
+	refusals := s.refusals
+	names, err := attribution.Diagnose(failed, s.failure.Property,
+		func(p *plan.Plan, options play.Options) (*play.Outcome, error) {
+			if s.left() <= spared {
+				isCutShort = true
+				return nil, trial.ErrExhausted
+			}
+			return rerun(p, options)
+		})
+	switch {
+	case !isCutShort && s.refusals == refusals:
+		return names, err
+	case len(names) == 1 && s.withFixes(in, names).isFreeOf(s.isFailure):
+		return names, errFewSeeds
+	}
+	return nil, attribution.ErrTooLarge
+}
+
+// errFewSeeds is the evidence for a name that may be that of a fix which only makes the failure rarer.
+var errFewSeeds = errors.New("its fix cures this run, but was not tried with all of the usual seeds")
+
+// withFixes returns the result of a setup without some bugs, for the seed of the failure. It is the zero result if they
+// have no switches.
+func (s *search) withFixes(in setup, bugs []string) result {
+	fixed, ok := deciding.WithFixes(in.algorithm, bugs...)
+	if !ok {
+		return result{}
+	}
+	in.algorithm = fixed
+	return s.try(in, s.failure.Seed)
+}
+
+// advise completes the result of diagnose.
+func (s *search) advise(names []string, unnamed error) Advice {
+	advice := Advice{Bugs: describe(names, ""), Unnamed: unnamed}
+	if errors.Is(unnamed, errFewSeeds) {
+		advice.Bugs = describe(names, unnamed.Error())
+	}
+	if s.version != "" && !areClientFaults(names) {
+		s.bugs = advice.Bugs
 		advice.Upgrade = s.findUpgrade()
 		if names == nil || slices.Contains(names, olderRelease) {
 			if inferred := s.inferBugs(); inferred != nil {
 				advice.Bugs = inferred
-				s = &search{Adviser: a, failure: f, version: version, bugs: inferred}
+				s = &search{Adviser: s.Adviser, failure: s.failure, version: s.version, whole: s.whole, bugs: inferred}
 				if u := advice.Upgrade; u != nil && u.To != "" && s.bugCaveat("v"+u.To) != "" {
 					advice.Upgrade = s.findUpgrade()
 				}
@@ -140,9 +209,12 @@ func (a *Adviser) Advise(f Failure) (advice Advice) {
 	for i := range advice.Bugs {
 		advice.Bugs[i].Fix = fixOf(advice.Bugs[i], advice.Upgrade)
 	}
-	if advice.Bugs != nil {
+	switch {
+	case advice.Bugs != nil:
 		advice.Unnamed = nil
-	} else if advice.Unnamed == nil {
+	case s.refusals > 0:
+		advice.Unnamed = attribution.ErrTooLarge
+	case advice.Unnamed == nil:
 		advice.Unnamed = errors.New("no experiment has confirmed a documented bug")
 	}
 	return advice
@@ -151,12 +223,13 @@ func (a *Adviser) Advise(f Failure) (advice Advice) {
 // rerun returns the function that makes the trials of an attribution. A fix for a failure after the first step need not
 // cure the start of the cluster, too.
 func (a *Adviser) rerun(f Failure, set []string) trial.RunFunc {
+	run := a.metered(play.Run, 2) // These runs keep no history, and porcupine does not check them.
 	return func(p *plan.Plan, options play.Options) (*play.Outcome, error) {
 		options.Set, options.Events, options.Focus = set, a.Events, a.Focus
-		o, err := play.Run(p, options)
+		o, err := run(p, options)
 		if err == nil && o.Stopped && sim.Time(o.Virtual) < a.Focus && !f.isEarly() {
 			options.StopAt = ""
-			o, err = play.Run(p, options)
+			o, err = run(p, options)
 		}
 		if err != nil || f.isEarly() {
 			return o, err

@@ -137,7 +137,7 @@ func (s *search) bugsIn(release string) []string {
 	if !ok {
 		in := s.allAt(release)
 		if o := s.run(in, s.failure.Seed); o != nil && resultOf(policy.Decide(o)).violates(s.isFailure) {
-			names, _ = attribution.Diagnose(o.Outcome, property, s.rerun(s.failure, in.set)) // Too large a run gets no name.
+			names, _ = s.attribute(in, o.Outcome) // Too large a run gets no name.
 		}
 		if s.openBugs == nil {
 			s.openBugs = map[string][]string{}

@@ -2,6 +2,7 @@ package advice
 
 import (
 	"context"
+	"maps"
 	"slices"
 	"strings"
 
@@ -18,10 +19,6 @@ import (
 const (
 	scenarioSeeds = 10 // with which a version has to pass the scenario
 	fewSeeds      = 3  // for an upgrade, and for a comparison with and without a bug
-
-	// A setup gets a third and further seeds only within setupEvents. No trial begins after totalEvents.
-	setupEvents = 2_000_000
-	totalEvents = 10_000_000
 
 	// learnedMax bounds the results that Learn keeps of one setup.
 	learnedMax = 10 * scenarioSeeds
@@ -45,15 +42,20 @@ func (a *Adviser) keyOf(s setup) setupKey {
 	if len(s.plan.SDKs) == 0 { // Turning switches off cannot fail.
 		s.algorithm, _ = s.algorithm.WithSwitches(s.algorithm.Switches().Minus(model.OnlySDKs()))
 	}
-	key := setupKey{algorithm: s.algorithm.Name, set: strings.Join(slices.Sorted(slices.Values(s.set)), " "),
-		focus: s.focus}
-	if s.plan != a.Plan {
-		key.plan = s.plan.String()
-	}
+	key := setupKey{plan: a.textOf(s.plan), algorithm: s.algorithm.Name,
+		set: strings.Join(slices.Sorted(slices.Values(s.set)), " "), focus: s.focus}
 	if s.plan.NamesVersions() { // Only then do the nodes know their version.
 		key.algorithm += s.algorithm.Version
 	}
 	return key
+}
+
+// textOf returns a text that tells scenarios apart. It is empty for that of the adviser, which most trials have.
+func (a *Adviser) textOf(p *plan.Plan) string {
+	if p == a.Plan {
+		return ""
+	}
+	return p.String()
 }
 
 // A result is what advice needs of a run. The zero value stands for a run that was not made, or was cut short.
@@ -116,34 +118,44 @@ func (a *Adviser) resultsOf(s setup) map[sim.Seed]result {
 	return a.results[key]
 }
 
-// untilVerdict returns p with enough time for a verdict. It remembers the result, because the cache of trials compares
-// scenarios by address.
+// resultsBySeed returns the results of a setup in the order of their seeds.
+func (a *Adviser) resultsBySeed(s setup) (results []result) {
+	known := a.resultsOf(s)
+	for _, seed := range slices.Sorted(maps.Keys(known)) {
+		results = append(results, known[seed])
+	}
+	return results
+}
+
+// untilVerdict returns p with enough time for a verdict. Equal scenarios get the same result, because the cache of
+// trials compares scenarios by address.
 func (a *Adviser) untilVerdict(p *plan.Plan) *plan.Plan {
 	if a.lengthened == nil {
-		a.lengthened = map[*plan.Plan]*plan.Plan{}
+		a.lengthened = map[string]*plan.Plan{}
 	}
-	if a.lengthened[p] == nil {
-		a.lengthened[p] = generate.UntilVerdict(p)
+	text := a.textOf(p)
+	if a.lengthened[text] == nil {
+		a.lengthened[text] = generate.UntilVerdict(p)
 	}
-	return a.lengthened[p]
+	return a.lengthened[text]
 }
 
 // run makes a trial. It returns nil if the budget is used up, or the setup cannot run.
-func (a *Adviser) run(s setup, seed sim.Seed) *judge.Evidence {
-	if a.spent > totalEvents {
-		return nil
-	}
+func (a *Adviser) run(s setup, seed sim.Seed) *judge.Evidence { return a.runUntil("", s, seed) }
+
+// runUntil is run for a trial that may stop once it has violated a property.
+func (a *Adviser) runUntil(property string, s setup, seed sim.Seed) *judge.Evidence {
 	e, err := judge.Evaluate(context.Background(), judge.Case{
-		Plan: a.untilVerdict(s.plan), Run: a.Trials.Run,
+		Plan: a.untilVerdict(s.plan), Run: a.runner().Run,
 		Options: play.Options{
 			Algorithm: s.algorithm, Set: s.set, Focus: s.focus, Seed: &seed, Events: a.Events,
-			NoDigest: true, Lean: true, Hush: true,
+			StopAt: property, NoDigest: true, Lean: true, Hush: true,
 		},
 	})
 	if err != nil {
 		return nil
 	}
-	a.spent += e.Outcome.Events
+	e.Outcome.Trials = a.runner() // The reruns for doubts count too.
 	return e
 }
 
@@ -154,10 +166,15 @@ var policy = judge.Policy{Use: judge.Compare}
 func (a *Adviser) try(s setup, seed sim.Seed) result {
 	known := a.resultsOf(s)
 	if _, ok := known[seed]; !ok {
-		known[seed] = result{}
+		refusals := a.refusals
+		var r result
 		if e := a.run(s, seed); e != nil {
-			known[seed] = resultOf(policy.Decide(e))
+			r = resultOf(policy.Decide(e))
 		}
+		if a.refusals > refusals {
+			return result{}
+		}
+		known[seed] = r
 	}
 	return known[seed]
 }
@@ -170,7 +187,7 @@ func (a *Adviser) always(s setup, n sim.Seed, holds func(result) bool) bool {
 		}
 	}
 	var events uint64
-	for i := sim.Seed(0); i < n && (i < 2 || events < setupEvents); i++ {
+	for i := sim.Seed(0); i < n && (i < 2 || events < a.setupEvents()); i++ {
 		r := a.try(s, a.FirstSeed+i)
 		if !holds(r) {
 			return false
@@ -193,10 +210,15 @@ func (a *Adviser) doubtAbout(s setup, find func(o *play.Outcome, version string)
 	if ok {
 		return why
 	}
-	if e := a.run(s, a.FirstSeed); e == nil {
+	refusals := a.refusals
+	e := a.run(s, a.FirstSeed)
+	if e != nil {
+		if doubts := find(e.Outcome, key.version); len(doubts) > 0 {
+			why = doubts[0].Why
+		}
+	}
+	if e == nil || a.refusals > refusals {
 		why = "the scenario is too large to look for gaps of the model"
-	} else if doubts := find(e.Outcome, key.version); len(doubts) > 0 {
-		why = doubts[0].Why
 	}
 	a.doubts[key] = why
 	return why

@@ -8,7 +8,6 @@ import (
 	"strings"
 
 	"gyre/checker/verdict"
-	"gyre/internal/cli"
 	"gyre/internal/ziti/study/doubt"
 	"gyre/internal/zitibase/facts"
 	"gyre/model"
@@ -21,6 +20,8 @@ type Upgrade struct {
 	To    string `json:"to,omitempty"`    // empty if no version can be advised
 	Seeds int    `json:"seeds,omitempty"` // with which it has passed
 	Text  string `json:"text"`
+	// IsCutShort means that the budget has ended the search before it had a result.
+	IsCutShort bool `json:"-"`
 
 	caveat string
 }
@@ -34,11 +35,13 @@ type search struct {
 	failure Failure
 	version string      // of the nodes that the scenario does not pin
 	bugs    []Diagnosis // behind the failure, as far as they are known
+	whole   *search     // in the user's scenario, if this one is in a smaller scenario
 
 	// cured is the first version that does not show the failure, though it may show another. from is the version that it
 	// replaces.
 	from, cured string
 	fatal       []fatal // versions that pass, but whose upgrade does lasting damage
+	refuted     string  // says which version has first passed the smaller scenario, and failed in the whole one
 }
 
 // A fatal is a series of versions, and the damage that an upgrade to them does.
@@ -50,8 +53,25 @@ type fatal struct {
 // A route is a way to bring a later version into the scenario.
 type route struct {
 	from     string // the oldest version that it replaces
-	setup    func(version string) setup
-	isTarget bool // it replaces only the targets of the scenario's own upgrades
+	isTarget bool   // it replaces only the targets of the scenario's own upgrades
+}
+
+// setup returns the scenario of a search with a later version.
+func (r route) setup(s *search, version string) setup {
+	if !r.isTarget {
+		return s.setupOf(atLeast(version), atLeast(version))
+	}
+	in := s.setupOf(unchanged, atLeast(version))
+	_, in.focus = upgradesIn(s.Plan)
+	return in
+}
+
+// isProblem returns the condition for a verdict to count against a version on the route.
+func (r route) isProblem(s *search) func(verdict.Verdict) bool {
+	if r.isTarget {
+		return s.outlastsUpgrade
+	}
+	return func(v verdict.Verdict) bool { return isBinding(v) || s.isFailure(v) }
 }
 
 // findUpgrade returns the advice on later versions, or nil if there are none. If the scenario is itself an upgrade, it
@@ -59,13 +79,9 @@ type route struct {
 func (s *search) findUpgrade() *Upgrade {
 	targets, lastUpgrade := upgradesIn(s.Plan)
 	if targets != nil {
-		retarget := route{from: slices.MinFunc(targets, compareVersions), isTarget: true, setup: func(version string) setup {
-			in := s.setupOf(unchanged, atLeast(version))
-			in.focus = lastUpgrade
-			return in
-		}}
-		if in := retarget.setup(retarget.from); s.failure.Report.Verdict(s.failure.Property).At < lastUpgrade &&
-			s.isFreeOf(in, s.outlastsUpgrade) {
+		retarget := route{from: slices.MinFunc(targets, compareVersions), isTarget: true}
+		if in := retarget.setup(s, retarget.from); s.failure.Report.Verdict(s.failure.Property).At < lastUpgrade &&
+			s.isFreeOf(in, s.outlastsUpgrade) && s.standsInWhole(retarget, retarget.from) {
 			return s.recommend(retarget, retarget.from)
 		}
 		if u := s.follow(retarget); u != nil {
@@ -74,22 +90,28 @@ func (s *search) findUpgrade() *Upgrade {
 		}
 	}
 	oldest := slices.MinFunc(s.versions(), compareVersions)
-	if u := s.follow(route{from: oldest, setup: func(v string) setup {
-		return s.setupOf(atLeast(v), atLeast(v))
-	}}); u != nil {
+	if u := s.follow(route{from: oldest}); u != nil {
 		return u
 	}
 	switch {
 	case !facts.Older(oldest, facts.Read("ziti").Newest):
 		return nil
-	case s.spent > totalEvents:
-		return &Upgrade{Text: "unknown: the scenario is too large to try all later versions; gyre shrink shortens it"}
+	case s.refuted != "" && (s.refusals > 0 || s.whole.refusals > 0):
+		return &Upgrade{Text: "unknown: " + s.refuted + ", which is too large to try all later versions",
+			IsCutShort: true}
+	case s.refusals > 0:
+		return &Upgrade{Text: "unknown: the scenario is too large to try all later versions; gyre shrink shortens it",
+			IsCutShort: true}
+	case s.refuted != "":
+		return &Upgrade{Text: "no later version can be advised: " + s.refuted}
 	case s.fatal != nil:
 		return &Upgrade{Text: "later versions pass, but none can be advised" + s.warning()}
+	case s.cured != "" && s.whole != nil:
+		return &Upgrade{Text: plain(s.cured) + " ends this failure in a smaller scenario, but no later version passes that"}
 	case s.cured != "":
 		return &Upgrade{Text: plain(s.cured) + " does not have this failure, but no later version passes the whole scenario"}
 	}
-	return &Upgrade{Text: "no later version passes this scenario"}
+	return &Upgrade{Text: "no later version passes " + s.scenarioWords()}
 }
 
 // versions returns the versions that the nodes of the failed run have at some time.
@@ -110,26 +132,25 @@ func (s *search) setupOf(initial, target renaming) setup {
 
 // follow returns the oldest version on a route that can be advised, preferring one without a caveat, or nil.
 func (s *search) follow(r route) (best *Upgrade) {
-	isProblem := func(v verdict.Verdict) bool { return isBinding(v) || s.isFailure(v) }
-	if r.isTarget {
-		isProblem = s.outlastsUpgrade
-	}
 	caveats, passedOver := 0, "" // why the oldest version without the failure is not advised
 	for _, versions := range spansAfter(s.Plan, r.from) {
 		version, isPrerelease := versions.first, strings.Contains(versions.first, "-")
-		if best != nil && (isPrerelease || s.spent > setupEvents && s.bugCaveat("v"+best.To) == "") {
+		if best != nil && (isPrerelease || s.hasSpentMuch() && s.bugCaveat("v"+best.To) == "") {
 			break
 		}
 		if caveats >= caveatsMax && versions.last != facts.Read("ziti").Stable {
 			continue
 		}
-		in := r.setup(version)
+		in := r.setup(s, version)
+		if s.failsAtOnce(r, in) {
+			continue
+		}
 		if s.cured == "" && s.isFreeOf(in, s.isFailure) {
 			s.from, s.cured = r.from, version
 		}
-		if !s.isFreeOf(in, isProblem) {
+		if !s.isFreeOf(in, r.isProblem(s)) {
 			if property := s.otherViolation(in); version == s.cured && property != "" && !r.isTarget {
-				passedOver = plain(version) + " ends this failure, but violates " + property + " in this scenario"
+				passedOver = plain(version) + " ends this failure, but violates " + property + " in " + s.scenarioWords()
 			}
 			continue
 		}
@@ -137,6 +158,10 @@ func (s *search) follow(r route) (best *Upgrade) {
 			if damage := s.damageOfUpgrade(version); damage != "" {
 				s.fatal = append(s.fatal, fatal{versions, damage})
 			}
+			continue
+		}
+		if !s.standsInWhole(r, version) {
+			passedOver = cmp.Or(passedOver, s.refuted)
 			continue
 		}
 		u := s.recommend(r, version)
@@ -152,18 +177,34 @@ func (s *search) follow(r route) (best *Upgrade) {
 		}
 		caveats++
 	}
+	if best != nil && s.refusals > 0 {
+		best.Text += ". Not all later versions were tried"
+	}
 	return best
+}
+
+// failsAtOnce reports whether a setup shows the failure in a run that stops there. Most of a spin's events come later.
+func (s *search) failsAtOnce(r route, in setup) bool {
+	if _, isKnown := s.resultsOf(in)[s.failure.Seed]; isKnown {
+		return false
+	}
+	e := s.runUntil(s.failure.Property, in, s.failure.Seed)
+	if e == nil || !e.Outcome.Stopped {
+		return false
+	}
+	v := e.Outcome.Report.Verdict(s.failure.Property)
+	v.Going = false // Whether it lasts is not known.
+	return v.Status == verdict.Violated && s.isFailure(v) && r.isProblem(s)(v)
 }
 
 // otherViolation returns a property that the trials of a setup have violated. It returns "" if there is none, or if the
 // property of the failure is among them.
 func (s *search) otherViolation(in setup) (property string) {
-	results := s.resultsOf(in)
-	for _, seed := range slices.Sorted(maps.Keys(results)) {
-		if results[seed].violates(func(v verdict.Verdict) bool { return v.Property == s.failure.Property }) {
+	for _, r := range s.resultsBySeed(in) {
+		if r.violates(func(v verdict.Verdict) bool { return v.Property == s.failure.Property }) {
 			return ""
 		}
-		for _, v := range results[seed].problems {
+		for _, v := range r.problems {
 			if v.Status == verdict.Violated && isBinding(v) {
 				property = cmp.Or(property, v.Property)
 			}
@@ -233,7 +274,7 @@ func (s *search) damageOfUpgrade(version string) (damage string) {
 // objectionTo returns a further sentence on what is wrong with the scenario's own upgrade, if the failure itself is
 // over when that is complete. Otherwise it returns "".
 func (s *search) objectionTo(retarget route) string {
-	in := retarget.setup(retarget.from)
+	in := retarget.setup(s, retarget.from)
 	if v := s.failure.Report.Verdict(s.failure.Property); v.Going || v.At >= in.focus {
 		return ""
 	}
@@ -260,9 +301,9 @@ func (s *search) bugCaveat(version string) string {
 
 // recommend returns the advice to take a version that has passed, with the first caveat that there is.
 func (s *search) recommend(r route, version string) *Upgrade {
-	in := r.setup(version)
+	in := r.setup(s, version)
 	u := &Upgrade{To: plain(version), Seeds: len(s.resultsOf(in))}
-	name, seeds, caveat := u.To, cli.Plural(u.Seeds, "seed"), s.bugCaveat(version)
+	name, seeds, caveat := u.To, s.describeSeeds(r, version), s.bugCaveat(version)
 	if strings.Contains(name, "-") {
 		name = "the prerelease " + name
 	}
@@ -278,7 +319,7 @@ func (s *search) recommend(r route, version string) *Upgrade {
 	} else {
 		u.Text = fmt.Sprintf("upgrade to %s, controllers first. It passes with %s", name, seeds)
 		caveat = cmp.Or(caveat, s.upgradeCaveat(version))
-		if why := s.doubtAbout(in, doubt.Of); why != "" {
+		if why := s.doubtAbout(in, doubt.Of); why != "" && why != caveat {
 			caveat = strings.TrimSuffix(why+"; and "+caveat, "; and ")
 		}
 	}
