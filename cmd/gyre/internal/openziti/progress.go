@@ -18,6 +18,9 @@ func (c *progressClock) Input(s sim.Stamp, _ *sim.Input[model.Msg]) { c.now.Stor
 func (c *progressClock) Effect(sim.Stamp, *sim.Effect[model.Msg])   {}
 func (c *progressClock) Event(sim.Time, sim.Outside)                {}
 
+// Restart implements play.Restarter, so that a progress bar does not keep a run from skipping its idle end.
+func (c *progressClock) Restart() { c.now.Store(0) }
+
 // Interest subscribes to few events, to keep the run fast. Timers are frequent enough to track the time.
 func (c *progressClock) Interest() sim.Interest {
 	return sim.Interest{Inputs: []sim.InputKind{sim.Expire}, Effects: []sim.EffectKind{sim.Exit}}

@@ -26,6 +26,15 @@ func (r *Report) adviceOn(run int) advice.Advice {
 	isImplied := func(setting string) bool { return slices.Contains(model.SettingsOf(version, r.Set...), setting) }
 	a := r.adviserFor(r.all()[run]).Advise(advice.Failure{Outcome: o, Property: summary.Main.Property, Version: version,
 		Set: slices.DeleteFunc(slices.Clone(planned.Set), isImplied)})
+	if u := a.Upgrade; u != nil && u.IsCutShort && r.adviser.Budget != 0 {
+		cutShort := u.Text
+		u.Text += ", and gyre run -v tries for longer"
+		for i := range a.Bugs {
+			if a.Bugs[i].Fix == cutShort {
+				a.Bugs[i].Fix = u.Text
+			}
+		}
+	}
 	for i := range a.Bugs {
 		a.Bugs[i].Fix = PlainVersions(a.Bugs[i].Fix)
 	}
@@ -44,6 +53,9 @@ func (r *Report) adviceSentences(run int) (sentences []string) {
 	}
 	for _, text := range fixes {
 		sentences = append(sentences, "The fix: "+text)
+	}
+	if smaller := r.adviceOn(run).DescribeSmaller(); smaller != "" {
+		sentences = append(sentences, "Fixes and versions were tried in "+smaller+".")
 	}
 	return sentences
 }

@@ -45,11 +45,14 @@ func (r *Report) outageDoubts(run int) []doubt.Doubt {
 // soleDoubt returns the whole result of a report that has one run, which passes but for one doubt. The last lines say
 // this, so the summary need not. For any other report it returns "".
 func (r *Report) soleDoubt() string {
-	if len(r.all()) != 1 || r.Versions != nil || r.rates != nil || r.Update || !r.Sound() || len(r.doubts(0)) != 1 {
+	if len(r.all()) != 1 || r.Versions != nil || r.rates != nil || r.Update || !r.Sound() {
 		return ""
 	}
-	sole, summary := r.doubts(0)[0], Summarize(r.Runs[0].Outcome, r.mainProperty())
-	if _, why := r.conclude(); why != sole.Why || summary.Fails || r.unjudgedOutage(0) != nil {
+	if Summarize(r.Runs[0].Outcome, r.mainProperty()).Fails || len(r.doubts(0)) != 1 {
+		return ""
+	}
+	sole := r.doubts(0)[0]
+	if _, why := r.conclude(); why != sole.Why || r.unjudgedOutage(0) != nil {
 		return ""
 	}
 	return r.withResult(sole.Why)

@@ -1,6 +1,7 @@
 package runreport
 
 import (
+	"cmp"
 	"io"
 	"slices"
 
@@ -8,7 +9,9 @@ import (
 	"gyre/internal/cli"
 	"gyre/internal/ziti/campaign/explanation"
 	"gyre/internal/ziti/study/doubt"
+	"gyre/internal/ziti/trial"
 	"gyre/internal/zitibase/steering"
+	"gyre/scenarios/play"
 )
 
 // isFailure reports whether the runs of a group violate a property or fail an assertion, as opposed to passing or
@@ -90,11 +93,28 @@ func (r *Report) failureOf(g *runGroup) *explanation.Failure {
 	if early := earlyFailure(o.Outcome, g.Result); early != nil {
 		f.Notes = append(f.Notes, early.String())
 	}
-	f.SetAdvice(r.adviceOn(g.run))
+	advised := r.adviceOn(g.run)
+	f.SetAdvice(advised)
 	if r.planned != nil && steering.Of(&r.planned[g.run]).Order == nil { // A fixed schedule fits no other run.
-		if remark := doubt.WithoutRaft(o.Outcome, f.Sign); remark != "" {
-			f.Notes = append(f.Notes, explanation.Sentence(remark))
-		}
+		f.Notes = append(f.Notes, r.withoutRaft(o.Outcome, advised.Smaller, f.Sign)...)
 	}
 	return f
+}
+
+// withoutRaft returns sentences if a standalone controller would not violate a property. That takes several runs, so
+// they are those of the smaller scenario if there is one, and are limited like the trials for advice.
+func (r *Report) withoutRaft(o, smaller *play.Outcome, property string) []string {
+	tried := *cmp.Or(smaller, o)
+	if r.adviser.Budget != 0 {
+		budget := trial.NewBudget(&tried, cmp.Or(r.whole, r).trials.Run)
+		budget.Left, tried.Trials = r.adviser.Budget/2, budget
+	}
+	switch remark := doubt.WithoutRaft(&tried, property); {
+	case remark == "":
+		return nil
+	case smaller != nil:
+		return []string{explanation.Sentence(remark), "That was tried in the smaller scenario."}
+	default:
+		return []string{explanation.Sentence(remark)}
+	}
 }

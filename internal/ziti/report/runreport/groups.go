@@ -46,6 +46,8 @@ func (r *Report) printSummary() {
 	// If the only run passes except for one doubt, the last lines of the report say so, and the list is left out.
 	if r.soleDoubt() == "" {
 		r.printOutcomes(groups)
+		r.releaseVerdict(groups)
+		r.blankLine(caveat)
 		if r.printDoubts(groups) {
 			r.blankLine(caveat)
 		}
@@ -81,7 +83,6 @@ func (r *Report) printOutcomes(groups []*runGroup) {
 		io.WriteString(r.W, prefix+outcome+gap+cli.Hang(versions, cli.Width(cli.PageWidth), versionsColumn))
 		prefix = strings.Repeat(" ", len(prefix))
 	}
-	r.blankLine(caveat)
 }
 
 // outcomeColor returns red for a group of failures, yellow for passes with a caveat, and green for other passes.
@@ -158,7 +159,7 @@ func (r *Report) resultsOf(run int) []tally {
 func (r *Report) summarizeWithCaveats(run int, property string) Result {
 	summary := Summarize(r.all()[run].Outcome, property)
 	switch {
-	case summary.Fails && doubt.Excuses(r.all()[run].Outcome, r.doubts(run)):
+	case summary.Fails && doubt.Excuses(r.all()[run].Outcome, r.all()[run].failed().Doubts()):
 		summary.Words, summary.Fails = notKnown, false
 	case summary.Fails: // Any other failure keeps its own words.
 	case r.unjudgedOutage(run) != nil:

@@ -56,6 +56,8 @@ type RunJSON struct {
 	// Experiment is set if the checks have passed a run with much harm. If it refutes the excuse, the run is violated.
 	Experiment *experimentJSON `json:"experiment,omitempty"`
 	Upgrade    *advice.Upgrade `json:"upgrade,omitempty"`
+	// Smaller is the text of a smaller scenario with the same failure, if Diagnosis and Upgrade were found in that.
+	Smaller string `json:"smaller_scenario,omitempty"`
 }
 
 // outageJSON says why clients cannot reach a service.
@@ -75,9 +77,15 @@ type obstacleJSON struct {
 
 // outagesOf returns the JSON form of the services that clients cannot reach at the end of a run, with the obstacle
 // at each host.
-func outagesOf(o Run) []outageJSON {
+func (r *Report) outagesOf(o Run) []outageJSON {
 	var list []outageJSON
-	for _, s := range play.Outages(o.Outcome) {
+	d := play.DiagnoseOutages(o.Outcome)
+	budget, _ := r.remedyBudgets()
+	budget = min(budget, play.RemedyEvents) // JSON has every service, even with -v.
+	for i := range d.Services {
+		d.TryRemedies(i, &budget)
+	}
+	for _, s := range d.Services {
 		entry := outageJSON{Service: o.Names.Services[s.Service], Says: "service " + s.Says}
 		for _, h := range s.Hosts {
 			entry.Hosts = append(entry.Hosts, obstacleJSON{
@@ -199,11 +207,15 @@ func (r *Report) printJSON(run int) error {
 		Creates: o.Report.Creates, Deletes: o.Report.Deletes, Causes: o.Report.Causes,
 		Churn:  json.Number(fmt.Sprintf("%d.%03d", o.Report.Churn/1000, o.Report.Churn%1000)),
 		Events: o.Events, VirtualMS: o.Virtual.Milliseconds(), Digest: fmt.Sprintf("%016x", o.Digest),
-		Measure: toMeasureJSON(o.Reading, o.Names), Outages: outagesOf(o), Notes: r.notes(o), Clients: r.diagnoseClients(o),
-		Replay: r.commandFor("run", run, o.Seed), Rates: r.toRatesJSON(run), Excused: excusedIn(o.Outcome),
+		Measure: toMeasureJSON(o.Reading, o.Names), Outages: r.outagesOf(o), Notes: r.notes(o),
+		Clients: r.diagnoseClients(o),
+		Replay:  r.commandFor("run", run, o.Seed), Rates: r.toRatesJSON(run), Excused: excusedIn(o.Outcome),
 		Experiment: toExperimentJSON(o.decision().Experiments),
 	}
 	j.Diagnosis, j.Upgrade = r.adviceOn(run).Bugs, r.adviceOn(run).Upgrade
+	if smaller := r.adviceOn(run).Smaller; smaller != nil {
+		j.Smaller = smaller.Plan.WithoutExpectations()
+	}
 	j.Status = overallStatus(o, doubts)
 	for i := range o.Report.Verdicts {
 		v := &o.Report.Verdicts[i]

@@ -3,8 +3,10 @@ package runreport
 import (
 	"cmp"
 	"fmt"
+	"math"
 	"slices"
 	"strings"
+	"sync"
 
 	"gyre/internal/cli"
 	"gyre/internal/zitibase/outage"
@@ -34,6 +36,7 @@ type serviceOutage struct {
 	name      string
 
 	asked     bool // its remedies were to be simulated
+	isExample bool // they were, as those of the example of a group
 	simulated bool // the budget has sufficed for that
 }
 
@@ -41,24 +44,43 @@ func (o *serviceOutage) simulate(budget *uint64) {
 	o.asked, o.simulated = true, o.diagnosis.TryRemedies(o.index, budget)
 }
 
-// explainOutages groups the services that clients cannot reach at the end of each run, and simulates the remedies of
-// the groups that will be printed. The first groupsShown examples are always simulated, and the rest within a budget.
-func (r *Report) explainOutages() []*outageGroup {
-	var all []*serviceOutage
+// diagnoseOutages returns the services that clients cannot reach at the end of each run. It replays those runs.
+func (r *Report) diagnoseOutages() (all []*serviceOutage) {
 	for run, o := range r.all() {
 		d := play.DiagnoseOutages(o.Outcome)
 		for i, s := range d.Services {
 			all = append(all, &serviceOutage{diagnosis: d, index: i, run: run, name: o.Names.Services[s.Service]})
 		}
 	}
-	budget := uint64(play.RemedyEvents)
+	return all
+}
+
+// remedyBudgets returns the events after which no replay with a remedy begins, for the examples of the groups that are
+// printed and for their other members. Unless the report is verbose, they stay in proportion to the verdict.
+func (r *Report) remedyBudgets() (examples, others uint64) {
+	const eventsForEachRun = 250_000
+	if r.Verbose {
+		return math.MaxUint64, play.RemedyEvents
+	}
+	examples = min(play.RemedyEvents, eventsForEachRun*uint64(len(r.all())))
+	others = examples
+	for _, o := range r.all() {
+		others -= min(others, o.Events)
+	}
+	return examples, others
+}
+
+// explainOutages groups some outages, and simulates the remedies of the groups that will be printed.
+func (r *Report) explainOutages(all []*serviceOutage) []*outageGroup {
+	forExamples, budget := r.remedyBudgets()
 	for { // Different results split a group, and another group may then take its place.
 		groups, done := groupOutages(all), true
 		for i, group := range groups {
 			for k, o := range group.members {
 				switch {
-				case i < groupsShown && k == 0 && !o.simulated:
-					o.simulate(nil)
+				case i < groupsShown && k == 0 && !o.simulated && !o.isExample:
+					o.isExample = true
+					o.simulate(&forExamples)
 					done = false
 				case (i < groupsShown || r.Verbose) && !o.asked:
 					o.simulate(&budget)
@@ -129,13 +151,29 @@ func appendNew[T comparable](list []T, name T) []T {
 	return append(list, name)
 }
 
-// printOutages explains why clients cannot reach a service at the end of a run. Services and runs with the same causes
-// share one explanation.
+// printOutages explains why clients cannot reach a service at the end of a run. That takes replays, which it makes only
+// if the text can have room.
 func (r *Report) printOutages() {
-	groups := r.explainOutages()
+	const leastLines = 4 // the error, a host, the versions and an empty line
+	isDark := func(o Run) bool { return len(o.Report.Dark) > 0 && o.Fault == nil && o.Limit == nil }
+	if !slices.ContainsFunc(r.all(), isDark) {
+		return
+	}
+	diagnose := sync.OnceValue(r.diagnoseOutages)
+	r.lazySection(detail, func(lines int) (text string, ok bool) {
+		if lines < leastLines || height(r.formatOutages(groupOutages(diagnose()))) > lines {
+			return "", false
+		}
+		return r.formatOutages(r.explainOutages(diagnose())), true
+	})
+}
+
+// formatOutages returns the explanations of outages. Services and runs with the same causes share one.
+func (r *Report) formatOutages(groups []*outageGroup) string {
+	var b strings.Builder
 	for i, group := range groups {
 		if i == groupsShown && !r.Verbose {
-			fmt.Fprintf(r.W, "-v explains %s\n", cli.Plural(len(groups)-i, "more outage"))
+			fmt.Fprintf(&b, "-v explains %s\n", cli.Plural(len(groups)-i, "more outage"))
 			break
 		}
 		where := "in " + r.namesOf(group.runs)
@@ -145,11 +183,12 @@ func (r *Report) printOutages() {
 		if runs := group.simulatedRuns(); len(runs) > 0 && len(runs) < len(group.runs) {
 			where += "; remedies were simulated only in " + r.namesOf(runs)
 		}
-		fmt.Fprintf(r.W, "%s  %s", outageText(group), cli.Hang(where, cli.Width(cli.PageWidth), 4))
+		fmt.Fprintf(&b, "%s  %s", outageText(group), cli.Hang(where, cli.Width(cli.PageWidth), 4))
 	}
 	if len(groups) > 0 {
-		fmt.Fprintln(r.W)
+		fmt.Fprintln(&b)
 	}
+	return b.String()
 }
 
 // outageText formats the error that clients of a service get, and for the first few hosts the obstacle and its

@@ -73,7 +73,7 @@ func TestOnlyPrintedRemediesAreSimulated(t *testing.T) {
 	for verbose, want := range map[bool]string{false: "[[0 1] [0 1] [0 1] [] []]", true: "[[0 1] [0 1] [0 1] [0 1] [0 1]]"} {
 		r.Verbose = verbose
 		var got [][]int
-		for _, group := range r.explainOutages() {
+		for _, group := range r.explainOutages(r.diagnoseOutages()) {
 			got = append(got, group.simulatedRuns())
 		}
 		if fmt.Sprint(got) != want {

@@ -13,6 +13,7 @@ import (
 	"gyre/internal/ziti/campaign/judge"
 	"gyre/internal/ziti/study/advice"
 	"gyre/internal/ziti/study/doubt"
+	"gyre/internal/zitibase/steering"
 	"gyre/model"
 	"gyre/scenarios/plan"
 	"gyre/scenarios/play"
@@ -24,20 +25,18 @@ const runMemory = 800 << 20
 
 // PlayAll runs a scenario with each of the options in parallel, and yields the explained results in order. If
 // checkDeterminism is set, each run is repeated and compared. Unless GOMEMLIMIT is set, PlayAll also sets the
-// process's soft memory limit.
+// process's soft memory limit. Options may have both Hush and Reconfirm: see runAndReconfirm.
 func PlayAll(plan *plan.Plan, options []play.Options, checkDeterminism bool) iter.Seq[Run] {
 	if os.Getenv("GOMEMLIMIT") == "" {
 		debug.SetMemoryLimit(runMemory * int64(min(len(options), runtime.GOMAXPROCS(0))))
 	}
 	return parallel.Each(len(options), func(i int) (r Run) {
 		o, start := options[i], time.Now()
-		o.Record = true                                                 // for porcupine, which would otherwise repeat the run
-		o.Observers = slices.Concat(o.Observers, doubt.Observers(plan)) // for the doubts, likewise
-		r.Outcome, r.Err = play.Run(plan, o)
+		r.Outcome, r.Err = runAndReconfirm(plan, o)
 		if r.Err == nil && checkDeterminism {
 			r.Diverged = fuzz.CheckDeterminism(r.Outcome, func(watch sim.Observer[model.Msg]) (*play.Outcome, error) {
 				second := o
-				second.Forks = 0
+				second.Forks, second.Record = 0, true
 				second.Observers = nil // The caller's observers must see only the first run.
 				if watch != nil {
 					second.Observers = []sim.Observer[model.Msg]{watch}
@@ -53,6 +52,38 @@ func PlayAll(plan *plan.Plan, options []play.Options, checkDeterminism bool) ite
 	})
 }
 
+// runAndReconfirm makes a run that porcupine and the doubts need not repeat. A run that is to be continued after a
+// missed deadline cannot skip its idle end. Few miss one, so with Hush the run is first made without a continuation.
+func runAndReconfirm(p *plan.Plan, o play.Options) (*play.Outcome, error) {
+	watched := func(o play.Options) (*play.Outcome, error) {
+		o.Record, o.Observers = true, slices.Concat(o.Observers, doubt.Observers(p))
+		return play.Run(p, o)
+	}
+	if o.Hush && o.Reconfirm {
+		short := o
+		short.Reconfirm = false
+		outcome, err := watched(short)
+		if err != nil || !outcome.Report.Reconfirms() {
+			return outcome, err
+		}
+		o.Lean = true
+	}
+	return watched(o)
+}
+
+// takeShortcuts gives the planned runs the options that save time and change no verdict, as far as nothing shows the
+// digest or the events of a run. The requested runs keep etcd's raft.
+func (r *Report) takeShortcuts(requested int) {
+	for i := range r.planned {
+		o := &r.planned[i]
+		isShown := i < requested && (r.Verbose || r.JSON)
+		isWatched := o.Observers != nil || o.Measure || o.Forks > 0 || steering.Of(o).Order != nil
+		if !isShown && !isWatched && !r.Twice && o.Events == 0 {
+			o.NoDigest, o.Hush, o.Lean = true, true, i >= requested
+		}
+	}
+}
+
 // Execute makes the runs of the report. The first of them, as many as were requested, become r.Runs, and the others
 // r.Others. If the report counts several seeds, each run has the seed of its gravest result in the end, so that every
 // seed has a say in the exit code and the files. watch is called before runs are made, and its result after that.
@@ -60,6 +91,8 @@ func (r *Report) Execute(all []play.Options, requested int, watch func([]play.Op
 	r.planned, r.examples = all, map[runKey]*Report{}
 	r.trials = judge.NewTrials()
 	r.prepareAdvice()
+	r.takeShortcuts(requested)
+	defer r.limitAdvice()
 	defer r.Live.Clear()
 	runs := make([]Run, len(all))
 	r.Runs, r.Others = runs[:requested:requested], runs[requested:]
@@ -125,6 +158,23 @@ func (r *Report) makeRuns(runs []Run, all []play.Options, watch func([]play.Opti
 		r.adviser.Learn(runs[i].decision(), all[i].Set)
 	}
 	return nil
+}
+
+// limitAdvice keeps the work for advice in proportion to that for the verdict, unless the report is verbose.
+func (r *Report) limitAdvice() {
+	if r.Verbose {
+		return
+	}
+	var events uint64
+	for _, o := range r.all() {
+		if o.Outcome != nil {
+			events += o.Events
+		}
+	}
+	if r.rates != nil {
+		events = max(events, r.rates.events)
+	}
+	r.adviser.Budget = advice.QuickBudget(r.Plan, events)
 }
 
 // prepareAdvice creates the adviser, and makes the verdicts of the planned runs describe what happens from the first

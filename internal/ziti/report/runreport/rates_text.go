@@ -13,6 +13,7 @@ func (r *Report) printRates() {
 	groups := r.groupByOutcome()
 	fmt.Fprintf(r.W, "Runs by outcome, with %s:\n", r.rates.describe())
 	r.printRatesTable()
+	r.releaseVerdict(groups)
 	r.blankLine(essential)
 
 	featured := featuredGroup(groups)

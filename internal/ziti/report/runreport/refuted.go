@@ -94,6 +94,7 @@ func (r *Report) adviserFor(o Run) *advice.Adviser {
 	a := r.adviser
 	return &advice.Adviser{
 		Plan: o.reduced.Outcome.Plan, FirstSeed: a.FirstSeed, Focus: a.Focus, Events: a.Events, Trials: a.Trials,
+		Budget: a.Budget,
 	}
 }
 

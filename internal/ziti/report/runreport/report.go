@@ -167,7 +167,6 @@ func (r *Report) printDetails(shown *Report) {
 		shown = r
 		r.printTable()
 	}
-	r.section(detail)
 	shown.printOutages()
 	r.section(essential)
 	r.printMeasures()

@@ -3,6 +3,7 @@ package runreport
 import (
 	"cmp"
 	"io"
+	"math"
 	"slices"
 	"strings"
 
@@ -34,8 +35,11 @@ const (
 
 // A screen collects the sections of a text.
 type screen struct {
-	sections   []*section
-	isAbridged bool // -v would show more, even if all sections fit
+	out           io.Writer
+	printed       string // the sections that out has got early
+	printedBlanks int    // the empty lines among them
+	sections      []*section
+	isAbridged    bool // -v would show more, even if all sections fit
 
 	report func(lines int) string // writes the section of the failure; nil if there is none
 }
@@ -43,6 +47,23 @@ type screen struct {
 type section struct {
 	priority
 	strings.Builder
+	write lazyText // nil once the section has its text
+}
+
+// A lazyText returns a text that takes reruns. If that cannot fit in so many lines, it may return false instead.
+type lazyText func(lines int) (text string, ok bool)
+
+// fill gives a lazy section its text, and reports whether the section has that.
+func (x *section) fill(lines int) bool {
+	if x.write == nil {
+		return true
+	}
+	text, ok := x.write(lines)
+	if ok {
+		x.write = nil
+		x.WriteString(text)
+	}
+	return ok
 }
 
 func (s *screen) Write(text []byte) (int, error) { return s.sections[len(s.sections)-1].Write(text) }
@@ -54,6 +75,16 @@ func (r *Report) section(p priority) {
 	}
 }
 
+// lazySection adds a section that is written once it is known how much room there is.
+func (r *Report) lazySection(p priority, write lazyText) {
+	if s, ok := r.W.(*screen); ok {
+		s.sections = append(s.sections, &section{priority: p, write: write}, &section{priority: p})
+		return
+	}
+	text, _ := write(math.MaxInt)
+	io.WriteString(r.W, text)
+}
+
 // blankLine ends a paragraph, if there is room for that. What follows is a section with the given priority.
 func (r *Report) blankLine(next priority) {
 	r.section(spacing)
@@ -61,11 +92,27 @@ func (r *Report) blankLine(next priority) {
 	r.section(next)
 }
 
+// releaseVerdict prints the sections so far at once if a group has failed, since explaining that takes further runs.
+func (r *Report) releaseVerdict(groups []*runGroup) {
+	s, ok := r.W.(*screen)
+	if !ok || !featuredGroup(groups).isFailure() {
+		return
+	}
+	for _, x := range s.sections {
+		if x.priority == spacing {
+			s.printedBlanks++
+		}
+		x.priority = essential
+		s.printed += x.String()
+	}
+	io.WriteString(s.out, s.printed)
+}
+
 func height(text string) int { return cli.Height(text, cli.Width(cli.PageWidth)) }
 
 // fit returns the most important sections that have room in so many lines, and whether those say all.
 func (s *screen) fit(lines int) (text string, isWhole bool) {
-	const blankLines = 2 // These are worth more than an extra.
+	blankLines := 2 - s.printedBlanks // These are worth more than an extra.
 	isKept, isWhole := map[*section]bool{}, !s.isAbridged
 	byPriority := func(a, b *section) int { return cmp.Compare(a.priority, b.priority) }
 	reserved := 0 // for the report
@@ -83,7 +130,10 @@ func (s *screen) fit(lines int) (text string, isWhole bool) {
 			x.WriteString(s.report(reserved + max(lines-blankLines, min(lines, 0))))
 			lines += reserved
 		}
+		isFilled := x.fill(lines)
 		switch needed := height(x.String()); {
+		case !isFilled:
+			isWhole = false
 		case x.priority == spacing:
 		case x.priority == extra && needed > max(lines-blankLines, 0):
 			isWhole = false
@@ -106,7 +156,7 @@ func (s *screen) fit(lines int) (text string, isWhole bool) {
 
 // printScreen prints as much of the text as fits above the conclusion.
 func (r *Report) printScreen() {
-	w, body, end := r.W, new(screen), new(strings.Builder)
+	w, body, end := r.W, &screen{out: r.W}, new(strings.Builder)
 	r.W = body
 	r.printText()
 	r.W = end
@@ -121,11 +171,11 @@ func (r *Report) printScreen() {
 	case !isWhole:
 		more = "-v shows the rest"
 	}
-	if more == "" {
-		io.WriteString(w, text)
-	} else {
+	if more != "" {
 		text, _ = body.fit(room - 1)
-		io.WriteString(w, text)
+	}
+	io.WriteString(w, strings.TrimPrefix(text, body.printed))
+	if more != "" {
 		r.printField("more", more)
 	}
 	io.WriteString(w, end.String())
