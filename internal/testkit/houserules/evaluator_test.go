@@ -35,8 +35,6 @@ var callersBesidesTheEvaluator = map[string]string{
 	"internal/ziti/campaign/probe/probe.go: play.Run":           "compares the runs of the two rafts, without checks",
 	"internal/ziti/campaign/regression/save.go: play.Run":       "saves a failure that has its verdict",
 	"internal/ziti/campaign/shrinkfile/shrinkfile.go: play.Run": "saves and resumes a failure that has its verdict",
-	"internal/ziti/report/runreport/playall.go: play.Run":       "makes the first run of a case",
-	"internal/ziti/study/advice/advice.go: play.Run":            "makes the trials of an attribution",
 	"internal/ziti/study/doubt/trials.go: play.Run":             "caches the evaluator's runs",
 	"internal/ziti/study/certificate/verify.go: play.Run":       "must not depend on the checks",
 	"internal/ziti/study/exhaust/exhaust.go: play.Run":          "tries orders, which fit no other scenario",

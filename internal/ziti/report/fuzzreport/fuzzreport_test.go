@@ -171,7 +171,7 @@ func TestSummarySaysWhatIsLeftToDo(t *testing.T) {
 		{func(state) {}, "new 3 new no-spin livelock 1 not shrunk 7 echo no-excuse a.trace\n", "done before"},
 		{func(state) {}, "1 finding not shrunk: time ran out", "not saved"},
 		{func(state) {}, run, "shared"},
-		{func(s state) { s.p.Verbose = false }, "new: A terminator is created and deleted over and over", "echo"},
+		{func(s state) { s.p.Verbose = false }, "new: A terminator is created and deleted, or updated, over and over", "echo"},
 		{func(s state) { s.p.Config.Shrink = -1 }, run, "not shrunk"},
 		{func(s state) { s.f.Shrunk = true }, run, "not shrunk"},
 		{func(s state) { s.r.Verdict.Findings[0].Fails = false }, "Findings: 1 new", "not shrunk"},
