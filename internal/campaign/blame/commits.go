@@ -282,10 +282,14 @@ func (s *bisection) latest(found *solution) *solution {
 		if c == found.commit {
 			break
 		}
-		isEdited := func(h finding.Hunk) bool { return h.Function == "" || slices.Contains(c.functions, h.Function) }
+		isEdited := func(h finding.Hunk) bool {
+			// Of hunks outside functions, such as imports, only the first may be the mistake.
+			return (slices.Contains(c.functions, h.Function) || h.Function == "" && h == found.Hunks[0]) &&
+				s.reverted(c).touches(h, s.e.Dir)
+		}
 		// A merge has the lines of all commits that it brings.
 		if c.delta != 0 && (found.commit == nil || !c.isMerge()) && len(candidates) < maxSkipped &&
-			isEdited(found.Hunks[0]) && s.reverted(c).touches(found.Hunks[0], s.e.Dir) {
+			slices.ContainsFunc(found.Hunks, isEdited) {
 			candidates = append(candidates, c)
 		}
 	}

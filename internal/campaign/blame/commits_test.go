@@ -93,13 +93,32 @@ func TestHistoriesThatMisleadABisection(t *testing.T) {
 	}
 }
 
-func TestInnocentCommitIsNotNamedForAMistakeInItsLines(t *testing.T) {
-	// Reverting the first commit removes the mistake too. The second cannot be reverted, since the last needs it.
-	commitEach(t, `print("a3")`, `print("innocent")`, `print("innocent")`, `v := "bug"; print(v)`, `"b3"`, "v")
-	b := blamesSinceGreen(t, &fake{replay: failsWith("bug")})[0]
-	if !b.IsKnown() || !strings.Contains(b.Hunks[0].Diff, "bug") || b.Commit != "" && !strings.Contains(b.Subject, "bug") {
-		t.Errorf("got %v", b)
+// Reverting the first commit cures the failure. The second is guilty, but cannot be reverted, since the third needs it.
+func TestInnocentCommitIsNotNamedForALaterMistake(t *testing.T) {
+	for name, c := range map[string]struct{ line, words string }{
+		"in its line":      {`print("innocent")`, "bug"},
+		"in what it calls": {`print("a3")`, "innocent bug"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			first := `print("a3")`
+			if c.line == first {
+				first = `print("a1")`
+			}
+			commitEach(t, first, `print("innocent")`, c.line, `v := "bug"; print(v)`, `"b3"`, "v")
+			b := blamesSinceGreen(t, &fake{replay: failsWith(c.words)})[0]
+			if !strings.Contains(b.Key(), "p.go:20 in f3") || b.Commit != "" && !strings.Contains(b.Subject, "bug") {
+				t.Errorf("got %v", b)
+			}
+		})
 	}
+}
+
+func TestMistakeThatWasRevertedBelongsToTheCommitThatMakesItAgain(t *testing.T) {
+	commitEach(t, "a3", "bug", "b3", "other", "bug", "a3", `"a3"`, `"bug"`)
+	e, findings := experiment([]string{"HEAD", "green"}, &fake{replay: failsWith("bug")}), []finding.Finding{{Fails: true}}
+	e.IgnoresLayout = true
+	e.Run(t.Context(), findings)
+	check.Equal(t, "the subject", findings[0].Blame.Subject, `"bug"`)
 }
 
 func TestCommentsAndRevertedEditsTakeNoBuild(t *testing.T) {

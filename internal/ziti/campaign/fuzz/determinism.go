@@ -52,6 +52,7 @@ func (s *subject) divergence(seed sim.Seed, o *play.Outcome) campaign.Problem {
 		return p
 	}
 	s.disagreement = &explanation.Failure{Algorithm: o.Algorithm.Name, Sign: probe.RaftsAgree, Plan: o.Plan}
+	p.Detail = "the lightweight raft differs from etcd's: " + p.Detail
 	p.Reason = "the two implementations of raft disagree"
 	p.Remedy = "Make the lightweight raft in model/raftlog do what etcd's raft does."
 	return p
