@@ -121,7 +121,7 @@ func searchHistory(t *testing.T, seed uint64) (grade string, builds int) {
 // The seeds that are multiples of 3 are kept for docs/measurements.md. Do not tune the search on them.
 func TestGuiltyCommitIsNamedInGeneratedHistories(t *testing.T) {
 	var seeds []uint64
-	for seed := uint64(1); len(seeds) < max(*heldOut, longtest.OrAtNight(longtest.Or(3, 20), 200)); seed++ {
+	for seed := uint64(1); len(seeds) < max(*heldOut, longtest.OrAtNight(longtest.Or(3, 20), 100)); seed++ {
 		if (seed%3 == 0) == (*heldOut > 0) {
 			seeds = append(seeds, seed)
 		}

@@ -73,6 +73,19 @@ func (g *generator) lines(e Edit) string {
 	return e.Old
 }
 
+// withContext adds the following lines to an edit until its new lines occur once too, so that it can be taken out.
+func (g *generator) withContext(e Edit) Edit {
+	before, after, _ := strings.Cut(g.read(e.File), e.Old)
+	planted := before + e.New + after
+	for line := range strings.Lines(after) {
+		if strings.Count(planted, e.New) == 1 {
+			break
+		}
+		e.Old, e.New = e.Old+line, e.New+line
+	}
+	return e
+}
+
 // isWhole reports whether the text of a file has the lines of each of its edits once.
 func (g *generator) isWhole(file, text string) bool {
 	return !slices.ContainsFunc(g.Mistake, func(e Edit) bool {
@@ -171,7 +184,10 @@ func (g *generator) renameFile() string {
 	return "rename a file"
 }
 
-var privateName = regexp.MustCompile(`\b[a-z]\w*`)
+var (
+	privateName   = regexp.MustCompile(`\b[a-z]\w*`)
+	renamedSuffix = regexp.MustCompile(`(N\d+)+\b`) // what renameIdentifier appends
+)
 
 // renameIdentifier renames an identifier of the mistake or of a function in its whole package.
 func (g *generator) renameIdentifier() string {

@@ -47,7 +47,9 @@ type generator struct {
 // steps depend only on the seed and the code. All of them edit the package with the first edit of the mistake.
 func Generate(ctx context.Context, dir string, seed uint64, mistake []Edit) (History, error) {
 	g := &generator{ctx: ctx, dir: dir, rand: rand.New(rand.NewPCG(seed, 0))}
-	g.Mistake = slices.Clone(mistake)
+	for _, e := range mistake {
+		g.Mistake = append(g.Mistake, g.withContext(e))
+	}
 	g.readImports()
 	g.some(0, 3, g.episode)
 	g.oneOf(
@@ -189,9 +191,12 @@ func (g *generator) merge(steps, resolve func()) {
 // IsMistake reports whether a hunk, whose path is relative to the top of the working tree, adds or removes a line as
 // the mistake does.
 func (h *History) IsMistake(hunk finding.Hunk) bool {
+	// A line that the hunk removes may have the identifiers of an earlier commit.
+	original := func(text string) string { return renamedSuffix.ReplaceAllString(text, "") }
+	diff := "\n" + original(hunk.Diff)
 	changes := func(mark, text, other string) bool {
 		for line := range strings.Lines(text) {
-			if strings.Count(text, line) > strings.Count(other, line) && strings.Contains("\n"+hunk.Diff, "\n"+mark+line) {
+			if strings.Count(text, line) > strings.Count(other, line) && strings.Contains(diff, "\n"+mark+original(line)) {
 				return true
 			}
 		}
