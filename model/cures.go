@@ -83,7 +83,7 @@ func suspectFixes() []SwitchInfo {
 		fix(44, "a program that has lost its permission keeps asking the controller, and hosts again once it may"),
 		fix(45, "controllers drop a forwarded write for which the follower or the router no longer waits"),
 		fix(46, "only a leader's list of members sets the index that a router compares with"),
-		fix(47, "a controller that has been removed, or has neither a leader nor a router, sends programs to another"),
+		fix(47, "a controller that has been removed, or has neither a leader nor a router, sends programs to the members"),
 		fix(48, "a router ends the legacy sessions of a removed controller, and their programs log in at another"),
 		fix(49, "a program waits at most twenty seconds before it dials a router or a controller again"),
 		fix(50, "the leader drops a forwarded write that has spent half of its timeout in the queue"),

@@ -105,7 +105,7 @@ func (c *controller) handleClientMessage(in *sim.Input[model.Msg]) {
 	}
 	answer := model.Msg{Kind: model.SDKAnswer, Req: in.Msg.Req, Code: model.OK}
 	if c.has(fixRefuseWhenRemoved) && c.seemsRemoved() && c.applies(fixRefuseWhenRemoved) {
-		answer.Code = model.Leaderless
+		answer.Code, answer.Body = model.Leaderless, &model.NodeList{Nodes: c.members.Nodes} // The program may know none.
 	} else {
 		c.answerClient(in.From, &in.Msg, &answer)
 	}

@@ -13,10 +13,11 @@ import (
 // An API session ends half an hour after it was last used (DefaultEdgeSessionTimeout). An SDK renews it ten seconds
 // before (runRefreshes). A request without an answer fails after answerWait.
 const (
-	renewEvery = model.APISessionTimeout - 10*sim.Second
-	answerWait = 15 * sim.Second
-	lostAfter  = 3 * sim.Second // a request that fails sooner was refused, and not lost
-	daylong    = 24 * sim.Hour
+	renewEvery  = model.APISessionTimeout - 10*sim.Second
+	answerWait  = 15 * sim.Second
+	lostAfter   = 3 * sim.Second // a request that fails sooner was refused, and not lost
+	daylong     = 24 * sim.Hour
+	idleTimeout = 10 * sim.Second // see closesIdleConnections
 )
 
 // api is the API session, and the request under way.
@@ -33,6 +34,7 @@ type api struct {
 
 	inflight       bool
 	requestSentAt  sim.Time
+	answeredAt     sim.Time // when the last answer came
 	requestKind    model.Code
 	listenerID     uint64
 	req            uint64
@@ -142,6 +144,10 @@ func (h *Host) maybeStartRequest() {
 func (h *Host) dialOrSend() {
 	state := &h.api
 	h.out.Arm(timerRequestTimeout, answerWait)
+	if state.conn != 0 && h.closesIdleConnections() && h.now.Sub(state.answeredAt) > idleTimeout {
+		h.out.Close(state.conn)
+		state.conn = 0
+	}
 	if state.conn == 0 {
 		// handleControllerInput sends the request once the connection is up.
 		h.out.Dial(state.ctrls[state.ctrlIndex], model.Msg{Kind: model.SDKAsk})
@@ -149,6 +155,10 @@ func (h *Host) dialOrSend() {
 	}
 	h.sendRequest()
 }
+
+// closesIdleConnections reports whether the client dials anew after idleTimeout without a request (IdleConnTimeout in
+// edge-apis/http_components.go). The model closes the old connection only then, which saves a timer.
+func (h *Host) closesIdleConnections() bool { return h.isGoSDK() && !h.upToRevision6 }
 
 // sendRequest sends the current request over the connection to the controller. For a listener without a session it
 // asks for a new one.
@@ -218,6 +228,7 @@ func (h *Host) handleControllerInput(in *sim.Input[model.Msg]) {
 		}
 	case sim.Deliver:
 		if state.conn == in.Conn && state.inflight && in.Msg.Req == state.req {
+			state.answeredAt = h.now
 			h.handleReply(&in.Msg)
 		}
 	}
@@ -284,6 +295,7 @@ func (h *Host) applyRequestFailureBugs(requester *listener) {
 func (h *Host) handleReply(m *model.Msg) {
 	state := &h.api
 	if m.Code == model.Leaderless { // Only a controller with the fix for S47 or S54 answers that.
+		h.learnControllers(m)
 		h.handleReferral()
 		return
 	}
@@ -312,6 +324,20 @@ func (h *Host) handleReply(m *model.Msg) {
 		h.handleServiceGone(l)
 	default:
 		h.applyRouterList(l, m)
+	}
+}
+
+// learnControllers adds the members that a referral names to the program's controllers. A legacy session is of no use
+// at any of them.
+func (h *Host) learnControllers(referral *model.Msg) {
+	members, ok := referral.Body.(*model.NodeList)
+	if !ok || h.config.Issuer != 0 {
+		return
+	}
+	for _, ctrl := range members.Nodes {
+		if !slices.Contains(h.api.ctrls, ctrl) {
+			h.api.ctrls = append(slices.Clip(h.api.ctrls), ctrl)
+		}
 	}
 }
 

@@ -43,8 +43,9 @@ const suspendThreshold = 40 * sim.Second
 type Host struct {
 	applies func(model.Suspect) bool // model.Config.Applies
 
-	withdrawnBugs bool                    // as in model.Config
-	upToRevision5 bool                    // likewise
+	withdrawnBugs bool // as in model.Config
+	upToRevision5 bool // likewise
+	upToRevision6 bool
 	on            func(model.Switch) bool // model.Config.On
 
 	self            sim.NodeID
@@ -100,7 +101,7 @@ func New(cfg *model.Config, self sim.NodeID) sim.Node[model.Msg] {
 	h.config, fixes = cfg.Program(i)
 	h.switches = fixes.Switches().Union(h.config.Client.Switches())
 	h.on, h.applies, h.withdrawnBugs = cfg.On, cfg.Applies, cfg.WithdrawnBugs
-	h.upToRevision5 = cfg.UpToRevision5
+	h.upToRevision5, h.upToRevision6 = cfg.UpToRevision5, cfg.UpToRevision6
 	h.closesExpiredLogin = cfg.ClosesExpiredLogins(h.config)
 	h.api.init(cfg, i, h.config.Issuer)
 	for k, node := range h.config.Via {

@@ -313,9 +313,14 @@ func mayBeReleasedLater(program string, version, next []uint64) bool {
 
 // SDKOf returns the SDK that a version of a program is built with, and its version; "" if it is not known.
 func SDKOf(program, version string) (sdk, built string) {
-	for _, b := range Builds() {
-		if b.Program == program && (built == "" || !Older(version, b.Since)) {
-			sdk, built = b.SDK, b.Version
+	wanted := Numbers(version)
+	for _, b := range slices.Backward(Builds()) { // Most programs are recent, and the oldest build stands for older ones.
+		if b.Program != program {
+			continue
+		}
+		sdk, built = b.SDK, b.Version
+		if slices.Compare(wanted, Numbers(b.Since)) >= 0 {
+			break
 		}
 	}
 	return sdk, built

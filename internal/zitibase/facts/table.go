@@ -4,1377 +4,1378 @@ package facts
 
 // All returns Gyre's table of which versions of OpenZiti and of its clients have what. Each Fact is
 // one bug or other trait, such as a command or a setting, with the versions that have it and the evidence for that.
-func All() []Fact {
-	return []Fact{
-		{
-			ID: "B01", In: "ziti", Issue: "ziti#2121, ziti#1936", Evidence: "commit", Open: false,
-			Ranges: []Range{{"", "v1.2.2"}},
-			Fixed:  []string{"v1.3.0"},
-			Partly: "Fixed earlier for services of programs in v1.1.0, for " +
-				"routers with ha.enabled in v1.1.8",
-			Source: "until e09c56867 (v1.3.0), in tunnel/factory.go:NewFactory, " +
-				"manager.go:AddEdgeSessionRemovedListener; the fix selects " +
-				"the new tunneler wherever the controllers offer the router " +
-				"data model",
-		},
-		{
-			ID: "B02", In: "ziti", Issue: "none", Evidence: "commit", Open: false,
-			Ranges: []Range{{"", "v1.2.2"}},
-			Fixed:  []string{"v1.3.0"},
-			Partly: "Fixed earlier for routers with ha.enabled in v1.1.8",
-			Source: "until e09c56867 (v1.3.0), in tunnel/factory.go:NewFactory",
-		},
-		{
-			ID: "B03", In: "ziti", Issue: "ziti#2007", Evidence: "commit", Open: false,
-			Ranges:     []Range{{"v0.34.0", "v1.1.1"}},
-			Fixed:      []string{"v1.1.2"},
-			Introduced: "2024-02-23",
-			Source: "from 09542c772 (v0.34.0) to 09d8f42f8 (v1.1.2), in " +
-				"state/manager.go:ActiveApiSessionTokens",
-		},
-		{
-			ID: "B04", In: "ziti", Issue: "none", Evidence: "commit", Open: false,
-			Ranges: []Range{{"", "v1.2.2"}},
-			Fixed:  []string{"v1.3.0"},
-			Partly: "Fixed earlier for routers with ha.enabled in v1.1.8",
-			Source: "until e09c56867 (v1.3.0), in tunnel/factory.go:NewFactory",
-		},
-		{
-			ID: "B05", In: "ziti", Issue: "ziti#2288", Evidence: "commit", Open: false,
-			Ranges:     []Range{{"v1.1.8", "v1.3.3"}},
-			Fixed:      []string{"v1.4.0"},
-			Introduced: "2024-07-23",
-			Source: "from 094542732 (v1.1.8) to ec57c80ff (v1.4.0), in " +
-				"tunnel_v2/tunneler.go:NotifyServiceChange, " +
-				"subscriber.go:IdentityService.Equals",
-		},
-		{
-			ID: "B06", In: "ziti", Issue: "ziti#2599", Evidence: "commit", Open: false,
-			Introduced: "2024-12-17",
-			Source: "from 6517a7c22 (v1.3.0) to a4d66f863 (v1.3.0), in " +
-				"state/manager.go:subscribeToDataModelUpdates",
-		},
-		{
-			ID: "B07", In: "ziti", Issue: "none", Evidence: "commit", Open: false,
-			Ranges:     []Range{{"v1.1.8", "v1.2.2"}},
-			Fixed:      []string{"v1.3.0"},
-			Introduced: "2024-07-23",
-			Source: "from 094542732 (v1.1.8) to 6517a7c22 (v1.3.0), in " +
-				"tunnel_v2/tunneler.go:Start, sync_instant.go:synchronize",
-		},
-		{
-			ID: "B08", In: "ziti", Issue: "none", Evidence: "commit", Open: false,
-			Ranges: []Range{{"", "v1.3.3"}},
-			Fixed:  []string{"v1.4.0"},
-			Source: "until ec57c80ff (v1.4.0), in " +
-				"tunnel_v2/fabric.go:establishTerminatorWithRetry",
-		},
-		{
-			ID: "B09", In: "ziti", Issue: "none", Evidence: "commit", Open: false,
-			Ranges: []Range{{"", "v1.3.3"}},
-			Fixed:  []string{"v1.4.0"},
-			Source: "until ec57c80ff (v1.4.0), in " +
-				"tunnel_v2/fabric.go:tunnelTerminator.Close",
-		},
-		{
-			ID: "B10", In: "ziti", Issue: "edge#1027", Evidence: "commit", Open: false,
-			Ranges:    []Range{{"", "v0.25.10"}},
-			Fixed:     []string{"v0.25.11"},
-			ReadSince: "v0.25.10",
-			Source: "until bfdb275fd (v0.25.11), in " +
-				"xgress_edge/listener.go:processBind",
-		},
-		{
-			ID: "B11", In: "ziti", Issue: "edge#1509", Evidence: "commit", Open: false,
-			Ranges:    []Range{{"", "v0.28.0"}},
-			Fixed:     []string{"v0.28.1"},
-			ReadSince: "v0.28.0",
-			Source: "until 30897e9df (v0.28.1), in " +
-				"xgress_edge/listener.go:HandleClose",
-		},
-		{
-			ID: "B12", In: "ziti", Issue: "edge#1512", Evidence: "commit", Open: false,
-			Ranges:     []Range{{"v0.28.0", "v0.28.0"}},
-			Fixed:      []string{"v0.28.1"},
-			Introduced: "2023-04-14",
-			ReadSince:  "v0.28.0",
-			Source: "from bd1b25f60 (v0.28.0) to f31f84934 (v0.28.1), in " +
-				"common.go:baseSessionRequestContext.newChangeContext",
-		},
-		{
-			ID: "B13", In: "ziti", Issue: "edge#1355", Evidence: "commit", Open: false,
-			Ranges:    []Range{{"", "v0.27.5"}},
-			Fixed:     []string{"v0.27.6"},
-			ReadSince: "v0.27.5",
-			Source: "until 431df859b (v0.27.6), in " +
-				"create_tunnel_terminator.go:CreateTerminator",
-		},
-		{
-			ID: "B14", In: "ziti", Issue: "edge#1362", Evidence: "commit", Open: false,
-			Ranges:    []Range{{"", "v0.27.5"}},
-			Fixed:     []string{"v0.27.6"},
-			ReadSince: "v0.27.5",
-			Source:    "until f0b434d51 (v0.27.6), in tunnel/fabric.go:HostService",
-		},
-		{
-			ID: "B15", In: "ziti", Issue: "ziti#1446", Evidence: "commit", Open: false,
-			Ranges:    []Range{{"", "v0.31.0"}},
-			Fixed:     []string{"v0.31.1"},
-			ReadSince: "v0.31.0",
-			Source: "until db6554ee0 (v0.31.1), in " +
-				"xgress_edge/listener.go:processBindV2",
-		},
-		{
-			ID: "B16", In: "ziti", Issue: "ziti#1685", Evidence: "commit", Open: false,
-			Ranges:     []Range{{"v0.30.4", "v0.31.4"}},
-			Fixed:      []string{"v0.32.0"},
-			Introduced: "2023-09-26",
-			ReadSince:  "v0.31.4",
-			Source: "from b12f1d33f (v0.30.4) to 26c6263fa (v0.32.0), in " +
-				"xgress_edge/fabric.go:edgeTerminator.close, " +
-				"xgress_edge/hosted.go:establishTerminator",
-		},
-		{
-			ID: "B17", In: "ziti", Issue: "ziti#1733, ziti#1734", Evidence: "commit", Open: false,
-			Ranges: []Range{{"", "v1.3.3"}},
-			Fixed:  []string{"v1.4.0"},
-			Source: "until ec57c80ff (v1.4.0), in " +
-				"tunnel_v2/fabric.go:HostService; for routers' own services",
-		},
-		{
-			ID: "B18", In: "ziti", Issue: "ziti#1794", Evidence: "commit", Open: false,
-			Ranges:    []Range{{"", "v0.32.2"}},
-			Fixed:     []string{"v0.33.0"},
-			ReadSince: "v0.32.2",
-			Source: "until fab81e4cd (v0.33.0), in " +
-				"router_messaging.go:terminatorCreatedEvent.handle; these " +
-				"versions did validate when a router connected; the switch " +
-				"of the model leaves that out, too",
-		},
-		{
-			ID: "B19", In: "ziti", Issue: "none", Evidence: "commit", Open: false,
-			Ranges:     []Range{{"v0.33.0", "v1.2.0"}},
-			Fixed:      []string{"v1.2.1"},
-			Introduced: "2024-02-16",
-			Source: "from fab81e4cd (v0.33.0) to 32eddd61c (v1.2.1), in " +
-				"router_messaging.go:terminatorValidationRespReceived.handle",
-		},
-		{
-			ID: "B20", In: "ziti", Issue: "none", Evidence: "commit", Open: false,
-			Ranges: []Range{{"", "v1.2.0"}},
-			Fixed:  []string{"v1.2.1"},
-			Source: "until 32eddd61c (v1.2.1), in " +
-				"router_messaging.go:sendTerminatorValidationRequest",
-		},
-		{
-			ID: "B21", In: "ziti", Issue: "ziti#2171", Evidence: "commit", Open: false,
-			Ranges: []Range{{"", "v1.1.5"}},
-			Fixed:  []string{"v1.1.6"},
-			Source: "until ef9a31359 (v1.1.6), in env/ctrl.go:CheckHeartBeat",
-		},
-		{
-			ID: "B22", In: "ziti", Issue: "ziti#2471", Evidence: "commit", Open: false,
-			Ranges: []Range{{"", "v1.1.20"}},
-			Fixed:  []string{"v1.2.0"},
-			Source: "until adf861053 (v1.2.0), in " +
-				"xgress_edge/hosted.go:establishTerminator",
-		},
-		{
-			ID: "B23", In: "ziti", Issue: "ziti#2217, ziti#2533", Evidence: "commit", Open: false,
-			Ranges: []Range{{"", "v1.2.0"}},
-			Fixed:  []string{"v1.2.1"},
-			Source: "until 32eddd61c (v1.2.1), in " +
-				"router_messaging.go:sendTerminatorValidationRequest",
-		},
-		{
-			ID: "B24", In: "ziti", Issue: "ziti#3609", Evidence: "commit", Open: false,
-			Ranges:     []Range{{"v1.4.0", "v2.0.0-pre3"}},
-			Fixed:      []string{"v2.0.0-pre4"},
-			Introduced: "2025-02-25",
-			Source: "from ec57c80ff (v1.4.0) to e1638173c (v2.0.0-pre4), in " +
-				"remove_terminators.go:handleRemoveTerminators",
-		},
-		{
-			ID: "B25", In: "ziti", Issue: "ziti#2807", Evidence: "commit", Open: false,
-			Introduced: "2025-02-25",
-			Source: "from ec57c80ff (v1.4.0) to 30da593c1 (v1.4.0), in " +
-				"tunnel_v2/dialer.go:IsTerminatorValid",
-		},
-		{
-			ID: "B26", In: "ziti", Issue: "none", Evidence: "commit", Open: false,
-			Ranges:     []Range{{"v1.4.0", "v1.6.5"}},
-			Fixed:      []string{"v1.6.6"},
-			Introduced: "2025-02-25",
-			Source: "from ec57c80ff (v1.4.0) to 10f4ad046 (v1.6.6), in " +
-				"create_tunnel_terminator_v2.go:CreateTerminator; with the " +
-				"older tunnelers: ziti up to v1.6.5",
-		},
-		{
-			ID: "B27", In: "ziti", Issue: "ziti#3420", Evidence: "commit", Open: false,
-			Ranges:     []Range{{"v1.4.0", "v1.6.9"}, {"v1.7.0", "v1.8.0-pre2"}},
-			Fixed:      []string{"v1.6.10", "v1.8.0-pre3"},
-			Introduced: "2025-02-25",
-			Source: "from 30da593c1 (v1.4.0) to 67ee98c73 (v1.8.0-pre3), " +
-				"dd82c29e2 (v1.6.10), in tunnel_v2/fabric.go:HostService",
-		},
-		{
-			ID: "B28", In: "ziti", Issue: "none", Evidence: "commit", Open: true,
-			Ranges:     []Range{{"v1.6.10", "v1.6.23"}, {"v1.8.0-pre3", "v2.1.0-pre4"}},
-			Introduced: "2025-12-04",
-			Source: "since 67ee98c73 (v1.8.0-pre3), dd82c29e2 (v1.6.10), in " +
-				"hosting.go:GetTerminatorIdCacheKey",
-		},
-		{
-			ID: "B29", In: "ziti", Issue: "ziti#3318", Evidence: "commit", Open: false,
-			Ranges: []Range{{"", "v1.6.14"}, {"v1.7.0", "v1.8.0-pre2"}},
-			Fixed:  []string{"v1.6.15", "v1.8.0-pre3"},
-			Source: "until ffe6e16b7 (v1.8.0-pre3), 40cbe4460 (v1.6.15), in " +
-				"handler_peer_ctrl/command.go:HandleReceive",
-		},
-		{
-			ID: "B30", In: "ziti", Issue: "ziti#3524", Evidence: "commit", Open: false,
-			Ranges: []Range{{"", "v1.8.0-pre5"}},
-			Fixed:  []string{"v2.0.0-pre1"},
-			Source: "until 45bf52744 (v2.0.0-pre1), in " +
-				"xgress_edge/hosted.go:HandleCreateTerminatorResponse, " +
-				"create_tunnel_terminator_v2.go:CreateTerminator",
-		},
-		{
-			ID: "B31", In: "ziti", Issue: "ziti#3609", Evidence: "commit", Open: false,
-			Ranges: []Range{{"", "v2.0.0-pre3"}},
-			Fixed:  []string{"v2.0.0-pre4"},
-			Source: "until e1638173c (v2.0.0-pre4), in " +
-				"xgress_edge/hosted.go:evaluateEstablishQueue, " +
-				"xgress_edge/hosted.go:evaluatePostCreateInspects",
-		},
-		{
-			ID: "B32", In: "ziti", Issue: "none", Evidence: "commit", Open: false,
-			Introduced: "2026-01-15",
-			Source: "from c18a594b5 (v2.0.0-pre1) to 398a402d1 (v2.0.0-pre1), in " +
-				"hosted.go:NotifyOfCtrlChange",
-		},
-		{
-			ID: "B33", In: "ziti", Issue: "none", Evidence: "commit", Open: false,
-			Ranges:     []Range{{"v1.4.0", "v1.8.0-pre5"}},
-			Fixed:      []string{"v2.0.0-pre1"},
-			Introduced: "2025-02-25",
-			Source: "from ec57c80ff (v1.4.0) to 4567bdb03 (v2.0.0-pre1), in " +
-				"hosted.go:HandleReestablish, env/ctrls.go:notifyOfChange",
-		},
-		{
-			ID: "B34", In: "ziti", Issue: "ziti#3500 to ziti#3504", Evidence: "commit", Open: false,
-			Ranges:     []Range{{"v1.3.0", "v1.8.0-pre5"}},
-			Fixed:      []string{"v2.0.0-pre1"},
-			Introduced: "2024-12-17",
-			Source: "from 6517a7c22 (v1.3.0) to c18a594b5 (v2.0.0-pre1), in " +
-				"dataStateChangeSetEvent.go:HandleReceive",
-		},
-		{
-			ID: "B35", In: "ziti", Issue: "ziti#3425", Evidence: "commit", Open: false,
-			Introduced: "2025-10-07",
-			Source: "from d37c721c8 (v1.8.0-pre3) to 3b81e2aa4 (v1.8.0-pre3), in " +
-				"subscriber.go:initialize",
-		},
-		{
-			ID: "B36", In: "ziti", Issue: "ziti#3599", Evidence: "commit", Open: false,
-			Ranges:     []Range{{"v1.1.8", "v1.8.0-pre5"}},
-			Fixed:      []string{"v2.0.0-pre1"},
-			Introduced: "2024-07-23",
-			Source: "from 094542732 (v1.1.8) to 8f84dad9e (v2.0.0-pre1), in " +
-				"tunnel_v2/tunneler.go:Start, " +
-				"dataStateChangeSetEvent.go:HandleReceive",
-		},
-		{
-			ID: "B37", In: "ziti", Issue: "ziti#3778", Evidence: "commit", Open: false,
-			Ranges:     []Range{{"v2.0.0-pre4", "v2.0.0-pre10"}},
-			Fixed:      []string{"v2.0.0-pre11"},
-			Introduced: "2026-02-20",
-			Source: "from e1638173c (v2.0.0-pre4) to 8003d2b27 (v2.0.0-pre11), " +
-				"in state/manager.go:SetRouterDataModel",
-		},
-		{
-			ID: "B38", In: "ziti", Issue: "ziti#4011", Evidence: "commit", Open: false,
-			Ranges:     []Range{{"v2.0.0-pre4", "v2.0.0"}},
-			Fixed:      []string{"v2.0.1"},
-			Introduced: "2026-02-20",
-			Source: "from e1638173c (v2.0.0-pre4) to e1c3c4a99 (v2.1.0-pre1), " +
-				"f8bc731c2 (v2.0.1), in " +
-				"xgress_edge/hosted.go:evaluatePostCreateInspects; with " +
-				"sdk-golang v1.1.0 to v1.5.3",
-		},
-		{
-			ID: "B39", In: "ziti", Issue: "ziti#4160", Evidence: "commit", Open: false,
-			Ranges:     []Range{{"v1.4.0", "v2.0.2"}, {"v2.1.0-pre1", "v2.1.0-pre1"}},
-			Fixed:      []string{"v2.0.3", "v2.1.0-pre2"},
-			Introduced: "2025-02-25",
-			Source: "from ec57c80ff (v1.4.0) to d838e209a (v2.1.0-pre2), " +
-				"c0bf5b712 (v2.0.3), in " +
-				"create_tunnel_terminator_v2.go:CreateTerminator; for " +
-				"services that routers host; for those of programs: ziti up " +
-				"to v2.0.2 and v2.1.0-pre1",
-		},
-		{
-			ID: "B40", In: "ziti", Issue: "ziti#4193", Evidence: "commit", Open: false,
-			Ranges:     []Range{{"v1.4.0", "v2.1.0-pre1"}},
-			Fixed:      []string{"v2.1.0-pre2"},
-			Introduced: "2025-02-25",
-			Source: "from ec57c80ff (v1.4.0) to d7076430c (v2.1.0-pre2), in " +
-				"hosted.go:evaluateEstablishQueue",
-		},
-		{
-			ID: "B41", In: "ziti", Issue: "ziti#4234", Evidence: "commit", Open: false,
-			Ranges: []Range{{"", "v1.6.19"}, {"v1.7.0", "v2.0.2"}, {"v2.1.0-pre1", "v2.1.0-pre1"}},
-			Fixed:  []string{"v1.6.20", "v2.0.3", "v2.1.0-pre2"},
-			Source: "until b353d2d9b (v2.1.0-pre2), 8ef4e50b0 (v2.0.3), " +
-				"1aa6ee324 (v1.6.20), in " +
-				"remove_terminators.go:handleRemoveTerminators",
-		},
-		{
-			ID: "B42", In: "ziti", Issue: "ziti#4196", Evidence: "commit", Open: false,
-			Ranges: []Range{{"", "v1.6.22"}, {"v1.7.0", "v2.0.3"}, {"v2.1.0-pre1", "v2.1.0-pre1"}},
-			Fixed:  []string{"v1.6.23", "v2.0.4", "v2.1.0-pre2"},
-			Source: "until 647c4daa1 (v2.1.0-pre2), 99ca242ec (v2.0.4), " +
-				"4fcdbbe42 (v1.6.23), in router_manager.go:MarkDisconnected, " +
-				"network.go:DisconnectRouter",
-		},
-		{
-			ID: "B43", In: "ziti", Issue: "ziti#4196", Evidence: "commit", Open: false,
-			Ranges:     []Range{{"v1.4.0", "v1.6.22"}, {"v1.7.0", "v2.0.3"}, {"v2.1.0-pre1", "v2.1.0-pre1"}},
-			Fixed:      []string{"v1.6.23", "v2.0.4", "v2.1.0-pre2"},
-			Introduced: "2025-02-25",
-			Source: "from ec57c80ff (v1.4.0) to d50ff07db (v2.1.0-pre2), " +
-				"c3712949c (v2.0.4), 07af702d5 (v1.6.23), in " +
-				"env/ctrls.go:Add; 07af702d5 was written anew for its " +
-				"release line",
-		},
-		{
-			ID: "B44", In: "ziti", Issue: "ziti#4196", Evidence: "commit", Open: false,
-			Ranges:     []Range{{"v2.0.0-pre1", "v2.0.3"}, {"v2.1.0-pre1", "v2.1.0-pre1"}},
-			Fixed:      []string{"v2.0.4", "v2.1.0-pre2"},
-			Introduced: "2026-01-16",
-			Source: "from 90112219a (v2.0.0-pre1) to 8b123f30b (v2.1.0-pre2), " +
-				"22646c748 (v2.0.4), in env/ctrls.go:connectToController",
-		},
-		{
-			ID: "B45", In: "ziti", Issue: "ziti#4247", Evidence: "commit", Open: false,
-			Ranges: []Range{{"", "v2.0.3"}, {"v2.1.0-pre1", "v2.1.0-pre1"}},
-			Fixed:  []string{"v2.0.4", "v2.1.0-pre2"},
-			Source: "until db39bd0a8 (v2.1.0-pre2), 6c817dbbc (v2.0.4), in " +
-				"env/ctrl.go:CheckHeartBeat",
-		},
-		{
-			ID: "B46", In: "ziti", Issue: "ziti#4248", Evidence: "commit", Open: false,
-			Ranges:     []Range{{"v2.0.0-pre1", "v2.0.3"}, {"v2.1.0-pre1", "v2.1.0-pre1"}},
-			Fixed:      []string{"v2.0.4", "v2.1.0-pre2"},
-			Introduced: "2026-01-16",
-			Source: "from 90112219a (v2.0.0-pre1) to 62fbc6357 (v2.1.0-pre2), " +
-				"e9194e875 (v2.0.4), in env/ctrls.go:connectToController, " +
-				"router.go:startControlPlane; for a lost connection; the " +
-				"check itself: ziti up to v2.0.3 and v2.1.0-pre1",
-		},
-		{
-			ID: "B47", In: "ziti", Issue: "ziti#4141", Evidence: "commit", Open: false,
-			Ranges:     []Range{{"v2.0.0-pre12", "v2.0.2"}, {"v2.1.0-pre1", "v2.1.0-pre1"}},
-			Fixed:      []string{"v2.0.3", "v2.1.0-pre2"},
-			Introduced: "2026-04-20",
-			Source: "from 9ac9a4f17 (v2.0.0-pre12) to 091ca0ef0 (v2.1.0-pre2), " +
-				"47f21654d (v2.0.3), in " +
-				"service_policy_store.go:initializeLocal, " +
-				"service_policy_enforcer.go:Run",
-		},
-		{
-			ID: "B48", In: "ziti", Issue: "ziti#3509", Evidence: "commit", Open: false,
-			Ranges: []Range{{"", "v1.8.0-pre5"}},
-			Fixed:  []string{"v2.0.0-pre1"},
-			Source: "until 0a78938ba (v2.0.0-pre1), in " +
-				"xgress_edge/listener.go:handleBindAccessLost; for programs " +
-				"that log in with OIDC",
-		},
-		{
-			ID: "B49", In: "ziti", Issue: "ziti#3636", Evidence: "commit", Open: false,
-			Ranges:     []Range{{"v1.4.0", "v1.6.14"}, {"v1.7.0", "v2.0.0-pre2"}},
-			Fixed:      []string{"v1.6.15", "v2.0.0-pre3"},
-			Introduced: "2025-02-25",
-			Source: "from ec57c80ff (v1.4.0) to 46cd641c7 (v2.0.0-pre3), " +
-				"f5091982b (v1.6.15), in " +
-				"tunnel_v2/hosted.go:evaluateEstablishQueue, " +
-				"rate_limiter.go:adaptiveRateLimitTracker.backoff; for " +
-				"services that routers host; for those of programs: ziti " +
-				"v0.33.0 to v1.6.14 and v1.7.0 to v2.0.0-pre2",
-		},
-		{
-			ID: "B50", In: "ziti", Issue: "none", Evidence: "commit", Open: false,
-			Ranges: []Range{{"", "v1.2.2"}},
-			Fixed:  []string{"v1.3.0"},
-			Partly: "Fixed earlier for routers with ha.enabled in v1.1.8",
-			Source: "until e09c56867 (v1.3.0), in tunnel/factory.go:NewFactory",
-		},
-		{
-			ID: "B51", In: "ziti", Issue: "ziti#2533, ziti#1715", Evidence: "commit", Open: false,
-			Ranges: []Range{{"", "v1.2.0"}},
-			Fixed:  []string{"v1.2.1"},
-			Source: "until 32eddd61c (v1.2.1), in mesh.go:Peer.HandleClose; " +
-				"be11c8bf5 fixed a part",
-		},
-		{
-			ID: "B52", In: "sdk-golang", Issue: "none", Evidence: "text", Open: true,
-			Ranges:     []Range{{"v1.5.0", "v2.0.0-pre7"}},
-			Introduced: "2026-02-11",
-			Source: "since f02693aca (v1.5.0), in ziti/ziti.go:NotifyStartOver; " +
-				"doc/design/sdk-hosting-recovery-fix.md of openziti/ziti at " +
-				"3fe6ff784",
-		},
-		{
-			ID: "B53", In: "ziti", Issue: "ziti#2046", Evidence: "commit", Open: false,
-			Ranges: []Range{{"", "v1.1.5"}},
-			Fixed:  []string{"v1.1.6"},
-			Source: "until 1388ec2d0 (v1.1.6), in " +
-				"edge_router_manager.go:ListForIdentityAndServiceWithTx",
-		},
-		{
-			ID: "B54", In: "ziti", Issue: "ziti#4125", Evidence: "commit", Open: false,
-			Ranges:     []Range{{"v1.7.0", "v2.0.2"}, {"v2.1.0-pre1", "v2.1.0-pre1"}},
-			Fixed:      []string{"v2.0.3", "v2.1.0-pre2"},
-			Introduced: "2025-10-15",
-			Source: "from bb5cc51a9 (v1.7.0) to 42823383b (v2.1.0-pre2), " +
-				"c25d2d554 (v2.0.3), in session_router.go:Create",
-		},
-		{
-			ID: "B55", In: "ziti", Issue: "ziti#4145", Evidence: "commit", Open: false,
-			Ranges:     []Range{{"v1.7.0", "v2.0.2"}, {"v2.1.0-pre1", "v2.1.0-pre1"}},
-			Fixed:      []string{"v2.0.3", "v2.1.0-pre2"},
-			Introduced: "2025-10-15",
-			Source: "from bb5cc51a9 (v1.7.0) to f219e6d03 (v2.1.0-pre2), " +
-				"9054e77ff (v2.0.3), in " +
-				"handler_edge_ctrl/common.go:loadFromBolt",
-		},
-		{
-			ID: "B56", In: "ziti", Issue: "ziti#4369", Evidence: "commit", Open: false,
-			Ranges:     []Range{{"v2.0.0-pre1", "v2.0.4"}, {"v2.1.0-pre1", "v2.1.0-pre2"}},
-			Fixed:      []string{"v2.0.5", "v2.1.0-pre3"},
-			Introduced: "2026-02-12",
-			Source: "from 4567bdb03 (v2.0.0-pre1) to 64e8910a8 (v2.1.0-pre3), " +
-				"9e3d5a199 (v2.0.5), in env/ctrls.go:notifyOfChange",
-		},
-		{
-			ID: "B57", In: "ziti", Issue: "ziti#4439", Evidence: "commit", Open: false,
-			Ranges:     []Range{{"v1.1.8", "v1.6.21"}, {"v1.7.0", "v1.8.0-pre2"}},
-			Fixed:      []string{"v1.6.22", "v1.8.0-pre3"},
-			Introduced: "2024-07-23",
-			Source: "from 094542732 (v1.1.8) to d37c721c8 (v1.8.0-pre3), " +
-				"9cb8373b9 (v1.6.22), in tunnel_v2/tunneler.go:Start, " +
-				"sync_instant.go:InstantStrategy.Initialize; in clusters",
-		},
-		{
-			ID: "S11", In: "ziti", Issue: "ziti#4156", Evidence: "text", Open: true,
-			Ranges:     []Range{{"v1.4.0", "v2.1.0-pre4"}},
-			Introduced: "2025-02-25",
-			Source: "since ec57c80ff (v1.4.0), in " +
-				"tunnel_v2/hosted.go:RemoveTerminatorsRateLimited; services " +
-				"that routers host; for those of programs: ziti v0.33.0 to " +
-				"v2.0.6 and v2.1.0-pre1 to v2.1.0-pre2",
-		},
-		{
-			ID: "S24", In: "ziti", Issue: "none", Evidence: "text", Open: true,
-			Ranges: []Range{{"", "v2.1.0-pre4"}},
-			Source: "in every version that was read, in " +
-				"handler_ctrl/connect.go:HandleConnection",
-		},
-		{
-			ID: "S03", In: "ziti", Issue: "none", Evidence: "model", Open: true,
-			Ranges: []Range{{"", "v1.3.3"}, {"v2.0.0-pre1", "v2.1.0-pre4"}},
-			Fixed:  []string{"v1.4.0"},
-			Source: "until ec57c80ff (v1.4.0), and again since c18a594b5 " +
-				"(v2.0.0-pre1), in hosted.go:NotifyOfCtrlChange",
-		},
-		{
-			ID: "S05", In: "ziti", Issue: "none", Evidence: "text", Open: true,
-			Ranges: []Range{{"", "v2.1.0-pre4"}},
-			Source: "in every version that was read, in " +
-				"router_messaging.go:sendTerminatorValidationRequest",
-		},
-		{
-			ID: "S06", In: "ziti", Issue: "none", Evidence: "text", Open: true,
-			Ranges:     []Range{{"v1.6.10", "v1.6.23"}, {"v1.8.0-pre3", "v2.1.0-pre4"}},
-			Introduced: "2025-12-04",
-			Source: "since 67ee98c73 (v1.8.0-pre3), dd82c29e2 (v1.6.10), in " +
-				"hosting.go:GetTerminatorIdCacheKey; the same as B28",
-		},
-		{
-			ID: "S09", In: "ziti", Issue: "none", Evidence: "model", Open: true,
-			Ranges:     []Range{{"v1.4.0", "v2.1.0-pre4"}},
-			Introduced: "2025-02-25",
-			Source: "since ec57c80ff (v1.4.0), in " +
-				"tunnel_v2/hosted.go:HandleCreateTerminatorResponse",
-		},
-		{
-			ID: "S31", In: "ziti", Issue: "none", Evidence: "text", Open: true,
-			Ranges:     []Range{{"v2.1.0-pre2", "v2.1.0-pre4"}},
-			Introduced: "2026-07-31",
-			Source: "since d7076430c (v2.1.0-pre2), in " +
-				"tunnel/hosted.go:evaluateEstablishQueue",
-		},
-		{
-			ID: "S01", In: "ziti", Issue: "none", Evidence: "text", Open: true,
-			Ranges:     []Range{{"v1.2.1", "v2.1.0-pre4"}},
-			Introduced: "2024-05-29",
-			Source: "since 32eddd61c (v1.2.1), in " +
-				"env/ctrls.go:GetModelUpdateCtrlChannel",
-		},
-		{
-			ID: "no-controllers", In: "ziti", Issue: "ziti#4503", Evidence: "commit", Open: false,
-			Ranges: []Range{{"", "v1.6.22"}, {"v1.7.0", "v2.0.8"}, {"v2.1.0-pre1", "v2.1.0-pre2"}},
-			Fixed:  []string{"v1.6.23", "v2.0.9", "v2.1.0-pre3"},
-			Source: "until 813608598 (v2.1.0-pre3), 647539247 (v2.0.9), " +
-				"7ed86d8b4 (v1.6.23), in ctrl_reporter.go:AcceptMetrics",
-		},
-		{
-			ID: "skipped-change", In: "ziti", Issue: "none", Evidence: "text", Open: true,
-			Ranges:     []Range{{"v2.0.0-pre1", "v2.1.0-pre4"}},
-			Introduced: "2026-02-22",
-			Source: "since 8f84dad9e (v2.0.0-pre1), in " +
-				"dataStateChangeSetEvent.go:HandleReceive; gap detected",
-		},
-		{
-			ID: "cut-off-controller", In: "ziti", Issue: "ziti#2627", Evidence: "text", Open: true,
-			Ranges:     []Range{{"v1.3.0", "v2.1.0-pre4"}},
-			Introduced: "2024-12-17",
-			Source: "since 6517a7c22 (v1.3.0), in " +
-				"state/manager.go:checkRouterDataModelSubscription",
-		},
-		{
-			ID: "late-renewal", In: "ziti", Issue: "none", Evidence: "text", Open: true,
-			Ranges:     []Range{{"v1.3.0", "v2.1.0-pre4"}},
-			Introduced: "2024-12-17",
-			Source: "since 6517a7c22 (v1.3.0), in " +
-				"state/manager.go:subscribeToDataModelUpdates",
-		},
-		{
-			ID: "clock-step", In: "ziti", Issue: "none", Evidence: "text", Open: true,
-			Ranges: []Range{{"", "v2.1.0-pre4"}},
-			Source: "in every version that was read, in " +
-				"handler_ctrl/bind.go:CheckHeartBeat",
-		},
-		{
-			ID: "clock-step-routers", In: "ziti", Issue: "none", Evidence: "text", Open: true,
-			Ranges:     []Range{{"v2.0.4", "v2.0.9"}, {"v2.1.0-pre2", "v2.1.0-pre4"}},
-			Introduced: "2026-07-31",
-			Source: "since db39bd0a8 (v2.1.0-pre2), 6c817dbbc (v2.0.4), in " +
-				"env/ctrl.go:timeSinceLastResponse",
-		},
-		{
-			ID: "moved-controller", In: "ziti", Issue: "none", Evidence: "text", Open: true,
-			Ranges:     []Range{{"v2.0.0-pre4", "v2.1.0-pre4"}},
-			Introduced: "2026-02-11",
-			Source: "since 6b869cea9 (v2.0.0-pre4), in " +
-				"env/ctrls.go:UpdateControllerDetails",
-		},
-		{
-			ID: "closed-database", In: "ziti", Issue: "none", Evidence: "text", Open: true,
-			Ranges: []Range{{"", "v2.1.0-pre4"}},
-			Source: "in every version that was read, in raft/fsm.go:Restore, " +
-				"posture_response_model.go:evaluate",
-		},
-		{
-			ID: "raft-log", In: "ziti", Issue: "none", Evidence: "text", Open: true,
-			Ranges:     []Range{{"v2.1.0-pre1", "v2.1.0-pre4"}},
-			Introduced: "2026-06-01",
-			Source: "since 0aefe599c (v2.1.0-pre1), in run/root.go:PreRun; " +
-				"NewHcLogrusLogger lacks the new hook",
-		},
-		{
-			ID: "S02", In: "ziti", Issue: "ziti#4573", Evidence: "commit", Open: false,
-			Ranges:     []Range{{"v1.2.1", "v2.0.8"}, {"v2.1.0-pre1", "v2.1.0-pre2"}},
-			Fixed:      []string{"v2.0.9", "v2.1.0-pre3"},
-			Introduced: "2024-05-29",
-			Source: "from 32eddd61c (v1.2.1) to 942d1a72b (v2.1.0-pre3), " +
-				"4da6c79b5 (v2.0.9), in " +
-				"update_ctrl_addresses.go:HandleReceive, " +
-				"update_ctrl_addresses.go:acceptLeaderClaim",
-		},
-		{
-			ID: "S27", In: "ziti", Issue: "ziti#4155", Evidence: "commit", Open: false,
-			Ranges:     []Range{{"v0.33.0", "v2.0.6"}, {"v2.1.0-pre1", "v2.1.0-pre2"}},
-			Fixed:      []string{"v2.0.7", "v2.1.0-pre3"},
-			Introduced: "2024-02-16",
-			Source: "from fab81e4cd (v0.33.0) to d89523927 (v2.1.0-pre3), " +
-				"982928958 (v2.0.7), in " +
-				"xgress_edge/hosted.go:evaluateEstablishQueue, " +
-				"fabric.go:replaceRateLimitCallback; 928d7a734 began the fix",
-		},
-		{
-			ID: "S32", In: "ziti", Issue: "ziti#4580", Evidence: "commit", Open: false,
-			Ranges: []Range{{"", "v2.0.8"}, {"v2.1.0-pre1", "v2.1.0-pre2"}},
-			Fixed:  []string{"v2.0.9", "v2.1.0-pre3"},
-			Source: "until 05a6bc23b (v2.1.0-pre3), 0c39bf5fa (v2.0.9), in " +
-				"create_terminator_v2.go:applyToExisting",
-		},
-		{
-			ID: "S46", In: "ziti", Issue: "ziti#4573, ziti#4753", Evidence: "commit", Open: false,
-			Ranges:     []Range{{"v1.3.0", "v2.0.8"}, {"v2.1.0-pre1", "v2.1.0-pre2"}},
-			Fixed:      []string{"v2.0.9", "v2.1.0-pre3"},
-			Introduced: "2025-01-10",
-			Source: "from f147fc6b9 (v1.3.0) to 2fa704324 (v2.1.0-pre3), " +
-				"6a2015dcd (v2.0.9), in raft/fsm.go:loadServers, " +
-				"update_ctrl_addresses.go:applyLeaderList; 942d1a72b began " +
-				"the fix",
-		},
-		{
-			ID: "S58", In: "ziti", Issue: "ziti#4573", Evidence: "commit", Open: false,
-			Ranges: []Range{{"", "v1.6.22"}, {"v1.7.0", "v2.0.8"}, {"v2.1.0-pre1", "v2.1.0-pre2"}},
-			Fixed:  []string{"v1.6.23", "v2.0.9", "v2.1.0-pre3"},
-			Source: "until 942d1a72b (v2.1.0-pre3), 4da6c79b5 (v2.0.9), " +
-				"35bac1e90 (v1.6.23), in " +
-				"update_ctrl_addresses.go:applyFollowerList",
-		},
-		{
-			ID: "S59", In: "ziti", Issue: "ziti#4478", Evidence: "commit", Open: false,
-			Ranges:     []Range{{"v2.0.4", "v2.0.6"}, {"v2.1.0-pre2", "v2.1.0-pre2"}},
-			Fixed:      []string{"v2.0.7", "v2.1.0-pre3"},
-			Introduced: "2026-07-31",
-			Source: "from db39bd0a8 (v2.1.0-pre2), 6c817dbbc (v2.0.4) to " +
-				"9c3c9033b (v2.1.0-pre3), 3bac861a2 (v2.0.7), in " +
-				"env/ctrl.go:CheckHeartBeat, " +
-				"env/ctrls.go:learnControllerDetail; the fix of B45 caused it",
-		},
-		{
-			ID: "S60", In: "ziti", Issue: "ziti#4753", Evidence: "commit", Open: false,
-			Ranges:     []Range{{"v1.3.0", "v2.0.8"}, {"v2.1.0-pre1", "v2.1.0-pre2"}},
-			Fixed:      []string{"v2.0.9", "v2.1.0-pre3"},
-			Introduced: "2025-01-10",
-			Source: "from f147fc6b9 (v1.3.0) to 2fa704324 (v2.1.0-pre3), " +
-				"6a2015dcd (v2.0.9), in raft/fsm.go:loadServers, " +
-				"raft/raft.go:syncFsmConfiguration",
-		},
-		{
-			ID: "S61", In: "ziti", Issue: "ziti#4580", Evidence: "commit", Open: false,
-			Ranges: []Range{{"", "v1.6.22"}, {"v1.7.0", "v2.0.8"}, {"v2.1.0-pre1", "v2.1.0-pre2"}},
-			Fixed:  []string{"v1.6.23", "v2.0.9", "v2.1.0-pre3"},
-			Source: "until 05a6bc23b (v2.1.0-pre3), 0c39bf5fa (v2.0.9), " +
-				"af71f7a5d (v1.6.23), in " +
-				"xgress_edge/hosted.go:reconcileCreate",
-		},
-		{
-			ID: "S62", In: "ziti", Issue: "ziti#4156", Evidence: "commit", Open: false,
-			Ranges: []Range{{"", "v2.0.6"}, {"v2.1.0-pre1", "v2.1.0-pre2"}},
-			Fixed:  []string{"v2.0.7", "v2.1.0-pre3"},
-			Source: "until 444999bc5 (v2.1.0-pre3), 0e788171a (v2.0.7), in " +
-				"hosted.go:evaluateDeleteQueue, " +
-				"fabric.go:hasOutstandingCreate",
-		},
-		{
-			ID: "S63", In: "ziti", Issue: "ziti#4529", Evidence: "commit", Open: false,
-			Ranges: []Range{{"", "v2.1.0-pre2"}},
-			Fixed:  []string{"v2.1.0-pre3"},
-			Source: "until bdf8a698d (v2.1.0-pre3), in dialer.go:lookupHost, " +
-				"network.go:selectPath",
-		},
-		{
-			ID: "S64", In: "ziti", Issue: "ziti#4156", Evidence: "commit", Open: false,
-			Ranges:     []Range{{"v0.33.0", "v2.0.6"}, {"v2.1.0-pre1", "v2.1.0-pre2"}},
-			Fixed:      []string{"v2.0.7", "v2.1.0-pre3"},
-			Introduced: "2024-02-16",
-			Source: "from fab81e4cd (v0.33.0) to 444999bc5 (v2.1.0-pre3), " +
-				"0e788171a (v2.0.7), in " +
-				"xgress_edge/hosted.go:evaluateDeleteQueue, " +
-				"xgress_edge/fabric.go:scheduleRetryBackoff",
-		},
-		{
-			ID: "S65", In: "ziti", Issue: "ziti#4580", Evidence: "commit", Open: false,
-			Ranges: []Range{{"", "v2.0.8"}, {"v2.1.0-pre1", "v2.1.0-pre2"}},
-			Fixed:  []string{"v2.0.9", "v2.1.0-pre3"},
-			Source: "until 05a6bc23b (v2.1.0-pre3), 0c39bf5fa (v2.0.9), in " +
-				"create_tunnel_terminator_v2.go:readExistingTerminator",
-		},
-		{
-			ID: "S66", In: "ziti", Issue: "ziti#4156", Evidence: "commit", Open: false,
-			Ranges: []Range{{"", "v2.0.6"}, {"v2.1.0-pre1", "v2.1.0-pre2"}},
-			Fixed:  []string{"v2.0.7", "v2.1.0-pre3"},
-			Source: "until 444999bc5 (v2.1.0-pre3), 0e788171a (v2.0.7), in " +
-				"xgress_edge/hosted.go:removeTerminatorsV2",
-		},
-		{
-			ID: "S73", In: "ziti", Issue: "ziti#4580", Evidence: "commit", Open: false,
-			Ranges: []Range{{"", "v1.6.22"}, {"v1.7.0", "v2.0.8"}, {"v2.1.0-pre1", "v2.1.0-pre2"}},
-			Fixed:  []string{"v1.6.23", "v2.0.9", "v2.1.0-pre3"},
-			Source: "until 05a6bc23b (v2.1.0-pre3), 0c39bf5fa (v2.0.9), " +
-				"af71f7a5d (v1.6.23), in " +
-				"xgress_edge/listener.go:processUpdateBind",
-		},
-		{
-			ID: "S74", In: "ziti", Issue: "ziti#4580", Evidence: "commit", Open: false,
-			Ranges: []Range{{"", "v1.6.22"}, {"v1.7.0", "v2.0.8"}, {"v2.1.0-pre1", "v2.1.0-pre2"}},
-			Fixed:  []string{"v1.6.23", "v2.0.9", "v2.1.0-pre3"},
-			Source: "until 05a6bc23b (v2.1.0-pre3), 0c39bf5fa (v2.0.9), " +
-				"af71f7a5d (v1.6.23), in xgress_edge/fabric.go:replace, " +
-				"xgress_edge/fabric.go:completeEstablish",
-		},
-		{
-			ID: "S75", In: "ziti", Issue: "ziti#4596", Evidence: "commit", Open: false,
-			Ranges: []Range{{"", "v1.6.22"}, {"v1.7.0", "v2.0.8"}, {"v2.1.0-pre1", "v2.1.0-pre2"}},
-			Fixed:  []string{"v1.6.23", "v2.0.9", "v2.1.0-pre3"},
-			Source: "until 2349cc921 (v2.1.0-pre3), 928c731ef (v2.0.9), " +
-				"77204caf3 (v1.6.23), in " +
-				"fabric.go:tunnelTerminator.updateCostAndPrecedence, " +
-				"hosted.go:HostedServiceRegistry.establishTerminator",
-		},
-		{
-			ID: "S67", In: "ziti", Issue: "none", Evidence: "commit", Open: true,
-			Ranges:     []Range{{"v2.0.7", "v2.0.9"}, {"v2.1.0-pre3", "v2.1.0-pre4"}},
-			Introduced: "2026-09-24",
-			Source: "since 444999bc5 (v2.1.0-pre3), 0e788171a (v2.0.7), in " +
-				"xgress_edge/hosted.go:removeTerminatorsV2",
-		},
-		{
-			ID: "S68", In: "ziti", Issue: "none", Evidence: "commit", Open: true,
-			Ranges:     []Range{{"v2.0.9", "v2.0.9"}, {"v2.1.0-pre3", "v2.1.0-pre4"}},
-			Introduced: "2026-10-13",
-			Source: "since 05a6bc23b (v2.1.0-pre3), 0c39bf5fa (v2.0.9), in " +
-				"create_terminator_v2.go:applyToExisting",
-		},
-		{
-			ID: "S69", In: "ziti", Issue: "none", Evidence: "commit", Open: true,
-			Ranges:     []Range{{"v2.0.9", "v2.0.9"}, {"v2.1.0-pre3", "v2.1.0-pre4"}},
-			Introduced: "2026-10-13",
-			Source: "since 05a6bc23b (v2.1.0-pre3), 0c39bf5fa (v2.0.9), in " +
-				"create_terminator_v2.go:applyToExisting",
-		},
-		{
-			ID: "S79", In: "ziti", Issue: "none", Evidence: "commit", Open: true,
-			Ranges:     []Range{{"v2.0.9", "v2.0.9"}, {"v2.1.0-pre3", "v2.1.0-pre4"}},
-			Introduced: "2026-10-13",
-			Source: "since 05a6bc23b (v2.1.0-pre3), 0c39bf5fa (v2.0.9), in " +
-				"xgress_edge/fabric.go:updateCostAndPrecedence, " +
-				"xgress_edge/hosted.go:reconcileCreate",
-		},
-		{
-			ID: "S80", In: "ziti", Issue: "none", Evidence: "commit", Open: true,
-			Ranges:     []Range{{"v1.6.23", "v1.6.23"}, {"v2.0.9", "v2.0.9"}, {"v2.1.0-pre3", "v2.1.0-pre4"}},
-			Introduced: "2026-10-16",
-			Source: "since 942d1a72b (v2.1.0-pre3), 4da6c79b5 (v2.0.9), " +
-				"35bac1e90 (v1.6.23), in " +
-				"update_ctrl_addresses.go:applyFollowerList",
-		},
-		{
-			ID: "stale-yes", In: "ziti", Issue: "none", Evidence: "commit", Open: false,
-			Ranges: []Range{{"", "v1.6.5"}},
-			Fixed:  []string{"v1.6.6"},
-			Source: "until 10f4ad046 (v1.6.6), in " +
-				"create_tunnel_terminator_v2.go:CreateTerminator; B26",
-		},
-		{
-			ID: "ziti-4160", In: "ziti", Issue: "ziti#4160", Evidence: "commit", Open: false,
-			Ranges: []Range{{"", "v2.0.2"}, {"v2.1.0-pre1", "v2.1.0-pre1"}},
-			Fixed:  []string{"v2.0.3", "v2.1.0-pre2"},
-			Source: "until d838e209a (v2.1.0-pre2), c0bf5b712 (v2.0.3), in " +
-				"create_terminator_v2.go:CreateTerminatorV2; B39",
-		},
-		{
-			ID: "ziti-4248", In: "ziti", Issue: "ziti#4248", Evidence: "commit", Open: false,
-			Ranges: []Range{{"", "v2.0.3"}, {"v2.1.0-pre1", "v2.1.0-pre1"}},
-			Fixed:  []string{"v2.0.4", "v2.1.0-pre2"},
-			Source: "until 62fbc6357 (v2.1.0-pre2), e9194e875 (v2.0.4), in " +
-				"router.go:startControlPlane; B46",
-		},
-		{
-			ID: "ziti-3636", In: "ziti", Issue: "ziti#3636", Evidence: "commit", Open: false,
-			Ranges:     []Range{{"v0.33.0", "v1.6.14"}, {"v1.7.0", "v2.0.0-pre2"}},
-			Fixed:      []string{"v1.6.15", "v2.0.0-pre3"},
-			Introduced: "2024-02-16",
-			Source: "from fab81e4cd (v0.33.0) to 46cd641c7 (v2.0.0-pre3), " +
-				"f5091982b (v1.6.15), in " +
-				"rate_limiter.go:adaptiveRateLimitTracker.backoff; B49",
-		},
-		{
-			ID: "ziti-4018", In: "ziti", Issue: "ziti#4018", Evidence: "text", Open: false,
-			Ranges: []Range{{"", "v1.2.2"}},
-			Fixed:  []string{"v1.3.0"},
-			Source: "until e09c56867 (v1.3.0), in " +
-				"xgress_edge/hosted.go:establishTerminator; routers, with " +
-				"controllers since bb5cc51a9",
-		},
-		{
-			ID: "ziti-1936", In: "ziti", Issue: "ziti#1936", Evidence: "commit", Open: false,
-			Ranges: []Range{{"", "v1.0.0"}},
-			Fixed:  []string{"v1.1.0"},
-			Source: "until ac7c4848c (v1.1.0), in " +
-				"manager.go:AddEdgeSessionRemovedListener; services that " +
-				"programs host",
-		},
-		{
-			ID: "ziti-2692", In: "ziti", Issue: "ziti#2692", Evidence: "commit", Open: false,
-			Ranges:     []Range{{"v1.3.0", "v1.3.1"}},
-			Fixed:      []string{"v1.3.2"},
-			Introduced: "2025-01-10",
-			Source: "from f147fc6b9 (v1.3.0) to 57a367b48 (v1.3.2), in " +
-				"raft/fsm.go:loadServers",
-		},
-		{
-			ID: "empty-endpoints", In: "ziti", Issue: "ziti#2692", Evidence: "commit", Open: false,
-			Ranges: []Range{{"", "v1.3.1"}},
-			Fixed:  []string{"v1.3.2"},
-			Source: "until 57a367b48 (v1.3.2), in " +
-				"router/router.go:getInitialCtrlEndpoints",
-		},
-		{
-			ID: "ziti-3021", In: "ziti", Issue: "ziti#3021", Evidence: "commit", Open: false,
-			Ranges:     []Range{{"v1.1.8", "v1.8.0-pre2"}},
-			Fixed:      []string{"v1.8.0-pre3"},
-			Introduced: "2024-07-23",
-			Source: "from 094542732 (v1.1.8) to d37c721c8 (v1.8.0-pre3), in " +
-				"tunnel_v2/tunneler.go:Start, rtx.go:handleModelChange",
-		},
-		{
-			ID: "ziti-2707", In: "ziti", Issue: "ziti#2707", Evidence: "commit", Open: false,
-			Ranges:     []Range{{"v1.1.8", "v1.3.3"}},
-			Fixed:      []string{"v1.4.0"},
-			Introduced: "2024-07-23",
-			Source: "from 094542732 (v1.1.8) to 03870760c (v1.4.0), in " +
-				"tunnel_v2/tunneler.go:Start, rtx.go:handleModelChange",
-		},
-		{
-			ID: "ziti-3613", In: "ziti", Issue: "ziti#3613", Evidence: "commit", Open: false,
-			Ranges:     []Range{{"v2.0.0-pre1", "v2.0.0-pre1"}},
-			Fixed:      []string{"v2.0.0-pre2"},
-			Introduced: "2026-01-15",
-			Source: "from c18a594b5 (v2.0.0-pre1) to a228ab454 (v2.0.0-pre2), in " +
-				"raft/raft.go:InitClusterIdCmd.Apply",
-		},
-		{
-			ID: "ziti-2682", In: "ziti", Issue: "ziti#2682", Evidence: "commit", Open: false,
-			Ranges:     []Range{{"v1.2.0", "v1.3.0"}},
-			Fixed:      []string{"v1.3.1"},
-			Introduced: "2024-10-21",
-			Source: "from fb809263b (v1.2.0) to d0c06854d (v1.3.1), in " +
-				"raft/raft.go:Bootstrap",
-		},
-		{
-			ID: "ziti-3857", In: "ziti", Issue: "ziti#3857", Evidence: "commit", Open: false,
-			Ranges:     []Range{{"v2.0.0-pre12", "v2.0.0-pre12"}},
-			Fixed:      []string{"v2.0.0-pre13"},
-			Introduced: "2026-04-23",
-			Source: "from 8297a817b (v2.0.0-pre12) to 27a4d74ff (v2.0.0-pre13), " +
-				"in cert_origin.go:IsFirstPartyCert",
-		},
-		{
-			ID: "ziti-4184", In: "ziti", Issue: "ziti#4184", Evidence: "commit", Open: false,
-			Ranges:    []Range{{"", "v1.6.19"}, {"v1.7.0", "v2.0.2"}, {"v2.1.0-pre1", "v2.1.0-pre1"}},
-			Fixed:     []string{"v1.6.20", "v2.0.3", "v2.1.0-pre2"},
-			ReadSince: "v1.6.20",
-			Source: "until 34a001faa (v2.1.0-pre2), 7b639eafc (v2.0.3), " +
-				"29727da4e (v1.6.20), in " +
-				"xgress_common/connection.go:ReadPayload; nobody has traced " +
-				"when it began",
-		},
-		{
-			ID: "ziti-2891", In: "ziti", Issue: "ziti#2891", Evidence: "commit", Open: false,
-			Ranges:     []Range{{"v1.4.0", "v1.4.3"}},
-			Fixed:      []string{"v1.5.0"},
-			Introduced: "2025-01-24",
-			Source: "from 03870760c (v1.4.0) to ed6194b33 (v1.5.0), in " +
-				"controller.go:InitializeRaftFromBoltDb",
-		},
-		{
-			ID: "ziti-1916", In: "ziti", Issue: "ziti#1916", Evidence: "commit", Open: false,
-			Ranges:     []Range{{"v0.34.0", "v0.34.2"}},
-			Fixed:      []string{"v0.34.3"},
-			Introduced: "2024-02-23",
-			Source: "from 09542c772 (v0.34.0) to 103cde6d4 (v0.34.3), in " +
-				"xgress_edge/listener.go:processConnect, " +
-				"handler_edge_ctrl/common.go:loadSession; in clusters",
-		},
-		{
-			ID: "ziti-2272", In: "ziti", Issue: "ziti#2272", Evidence: "commit", Open: false,
-			Ranges:     []Range{{"v0.34.0", "v1.1.8"}},
-			Fixed:      []string{"v1.1.9"},
-			Introduced: "2024-02-23",
-			Source: "from 09542c772 (v0.34.0) to 15f5ecc75 (v1.1.9), in " +
-				"env/appenv.go:ValidateAccessToken",
-		},
-		{
-			ID: "ziti-4116", In: "ziti", Issue: "ziti#4116", Evidence: "text", Open: true,
-			Ranges:     []Range{{"v1.6.8", "v2.1.0-pre4"}},
-			Introduced: "2025-08-26",
-			ReadSince:  "v1.6.8",
-			Source: "since f116212ed (v1.6.8), in " +
-				"env/appenv.go:GetRootTlsJwtSigner",
-		},
-		{
-			ID: "ziti-2813", In: "ziti", Issue: "ziti#2813", Evidence: "reported", Open: false,
-			Unknown: true,
-			Source:  "not known",
-		},
-		{
-			ID: "ziti-3769", In: "ziti", Issue: "ziti#3769", Evidence: "reported", Open: false,
-			Unknown: true,
-			Source:  "not known",
-		},
-		{
-			ID: "ziti-2508", In: "ziti", Issue: "ziti#2508", Evidence: "reported", Open: false,
-			Unknown: true,
-			Source:  "not known",
-		},
-		{
-			ID: "ziti-2238", In: "ziti", Issue: "ziti#2238", Evidence: "commit", Open: false,
-			Ranges: []Range{{"", "v1.8.0-pre5"}},
-			Fixed:  []string{"v2.0.0-pre1"},
-			Source: "until 398a402d1 (v2.0.0-pre1), in " +
-				"tunnel/servicepoll.go:pollServices; where a router runs the " +
-				"old tunneler",
-		},
-		{
-			ID: "startup-timeout", In: "ziti", Issue: "none", Evidence: "text", Open: true,
-			Ranges: []Range{{"", "v2.1.0-pre4"}},
-			Source: "in every version that was read, in " +
-				"router.go:startControlPlane; by design; before 23c55b6bf it " +
-				"exited at the first failure",
-		},
-		{
-			ID: "ziti-2694", In: "ziti", Issue: "ziti#2694", Evidence: "commit", Open: false,
-			Ranges:     []Range{{"v1.3.0", "v1.3.2"}},
-			Fixed:      []string{"v1.3.3"},
-			Introduced: "2024-12-18",
-			Source: "from 37a80da89 (v1.3.0) to b96ae50b0 (v1.3.3), in " +
-				"handler_ctrl/bind.go:BindChannel",
-		},
-		{
-			ID: "ziti-2596", In: "ziti", Issue: "ziti#2596", Evidence: "commit", Open: false,
-			Ranges:     []Range{{"v1.3.0", "v1.8.0-pre5"}},
-			Fixed:      []string{"v2.0.0-pre1"},
-			Introduced: "2024-12-18",
-			Source: "from 37a80da89 (v1.3.0) to 398a402d1 (v2.0.0-pre1), in " +
-				"handler_ctrl/bind.go:BindChannel; routers; controllers " +
-				"before the first commit do not offer the router data model",
-		},
-		{
-			ID: "ziti-3569", In: "ziti", Issue: "ziti#3569", Evidence: "commit", Open: true,
-			Ranges:     []Range{{"v2.0.0-pre1", "v2.1.0-pre4"}},
-			Introduced: "2026-02-11",
-			Source: "since 84c98e248 (v2.0.0-pre1), in " +
-				"handler_ctrl/bind.go:BindChannel; routers; by design, they " +
-				"refuse controllers before that commit",
-		},
-		{
-			ID: "ziti-3624", In: "ziti", Issue: "ziti#3624", Evidence: "commit", Open: false,
-			Ranges:     []Range{{"v2.0.0-pre1", "v2.0.0-pre1"}},
-			Fixed:      []string{"v2.0.0-pre2"},
-			Introduced: "2026-01-16",
-			Source: "from 90112219a (v2.0.0-pre1) to 8acf90cdf (v2.0.0-pre2), in " +
-				"handler_ctrl/accept.go:HandleGroupedUnderlay; controllers, " +
-				"with routers before the first commit",
-		},
-		{
-			ID: "ziti-1914", In: "ziti", Issue: "ziti#1914", Evidence: "commit", Open: false,
-			Ranges:     []Range{{"v0.34.2", "v0.34.2"}},
-			Fixed:      []string{"v0.34.3"},
-			Introduced: "2024-03-19",
-			Source: "from 8c7b3b2e8 (v0.34.2) to 84711f460 (v0.34.3), in " +
-				"controller_manager.go:PeersConnected; the same versions " +
-				"have ziti#1911",
-		},
-		{
-			ID: "ziti-2343", In: "ziti", Issue: "ziti#2343", Evidence: "commit", Open: false,
-			Ranges: []Range{{"", "v1.1.8"}},
-			Fixed:  []string{"v1.1.9"},
-			Source: "until e8c69453c (v1.1.9), in mesh.go:Peer.HandleClose",
-		},
-		{
-			ID: "ziti-2374", In: "ziti", Issue: "ziti#2374", Evidence: "commit", Open: false,
-			Ranges:     []Range{{"v0.34.0", "v1.1.9"}},
-			Fixed:      []string{"v1.1.10"},
-			Introduced: "2024-02-23",
-			Source: "from 09542c772 (v0.34.0) to f82525ab9 (v1.1.10), in " +
-				"state/manager.go:GetApiSession; also reported as ziti#2584",
-		},
-		{
-			ID: "both-audiences", In: "ziti", Issue: "ziti#2374", Evidence: "commit", Open: false,
-			Ranges:     []Range{{"v1.1.9", "v1.1.9"}},
-			Fixed:      []string{"v1.1.10"},
-			Introduced: "2024-08-07",
-			Source: "from 15f5ecc75 (v1.1.9) to f82525ab9 (v1.1.10), in " +
-				"state/manager.go:GetApiSession; these versions reject every " +
-				"signed login",
-		},
-		{
-			ID: "no-ack-sender", In: "ziti", Issue: "ziti#2920", Evidence: "commit", Open: false,
-			Ranges:     []Range{{"v1.5.1", "v1.5.1"}},
-			Fixed:      []string{"v1.5.2"},
-			Introduced: "2025-03-22",
-			Source: "from f73e08e94 (v1.5.1) to 2af57615e (v1.5.2), in " +
-				"xgress/xgress.go:SendEmptyAck; the changelog of the fixed " +
-				"version gives a panic as the reason for the revert",
-		},
-		{
-			ID: "ziti-3777", In: "ziti", Issue: "ziti#3777", Evidence: "commit", Open: false,
-			Ranges:     []Range{{"v2.0.0-pre8", "v2.0.0-pre10"}},
-			Fixed:      []string{"v2.0.0-pre11"},
-			Introduced: "2026-03-25",
-			Source: "from 7b4ae12c0 (v2.0.0-pre8) to 6a3292e80 (v2.0.0-pre11), " +
-				"in network/network.go:Network.CreateCircuit",
-		},
-		{
-			ID: "ziti-4108", In: "ziti", Issue: "ziti#4108", Evidence: "commit", Open: false,
-			Ranges:    []Range{{"", "v1.6.17"}, {"v1.7.0", "v2.0.1"}},
-			Fixed:     []string{"v1.6.18", "v2.0.2"},
-			ReadSince: "v1.6.18",
-			Source: "until 0cefe735d (v2.1.0-pre1), 1dc6df28a (v2.0.2), " +
-				"dc863f432 (v1.6.18), in terminator_store.go:FillEntity; " +
-				"nobody has traced when it began",
-		},
-		{
-			ID: "ziti-4206", In: "ziti", Issue: "ziti#4206", Evidence: "commit", Open: false,
-			Ranges:     []Range{{"v1.2.0", "v1.6.18"}, {"v1.7.0", "v2.0.2"}, {"v2.1.0-pre1", "v2.1.0-pre1"}},
-			Fixed:      []string{"v1.6.19", "v2.0.3", "v2.1.0-pre2"},
-			Introduced: "2024-10-02",
-			Source: "from 16f0a858e (v1.2.0) to 0451ca7eb (v2.1.0-pre2), " +
-				"d3fa41a6f (v2.0.3), 18518041b (v1.6.19), in " +
-				"identity_manager.go:ScanForDisconnectedRouters",
-		},
-		{
-			ID: "ziti-4114", In: "ziti", Issue: "ziti#4114", Evidence: "commit", Open: false,
-			Ranges:     []Range{{"v1.6.8", "v1.6.19"}, {"v1.7.0", "v1.8.0-pre5"}},
-			Fixed:      []string{"v1.6.20", "v2.0.0-pre1"},
-			Introduced: "2025-08-13",
-			Source: "from 226407471 (v1.6.8) to b6327c891 (v1.6.20), 234c10b12 " +
-				"(v2.0.0-pre1), in factory.go:NewFactory, " +
-				"tunnel_v2/dialer.go:Inspect",
-		},
-		{
-			ID: "ziti-2055", In: "ziti", Issue: "ziti#2055", Evidence: "commit", Open: false,
-			Ranges: []Range{{"", "v1.1.2"}},
-			Fixed:  []string{"v1.1.3"},
-			Source: "until f8682c687 (v1.1.3), in " +
-				"controller/agent.go:agentOpRaftList, " +
-				"controller/agent.go:agentOpRaftAddPeer, " +
-				"controller/agent.go:agentOpInitFromDb",
-		},
-		{
-			ID: "ziti-2922", In: "ziti", Issue: "ziti#2922", Evidence: "commit", Open: false,
-			Ranges: []Range{{"", "v1.5.18"}},
-			Fixed:  []string{"v1.6.0"},
-			Source: "until d1dad0bc0 (v1.6.0), in " +
-				"raft/member.go:HandleAddPeerAsLeader",
-		},
-		{
-			ID: "ziti-3452", In: "ziti", Issue: "ziti#3452", Evidence: "commit", Open: false,
-			Ranges:     []Range{{"v1.2.1", "v1.8.0-pre3"}},
-			Fixed:      []string{"v1.8.0-pre4"},
-			Introduced: "2024-11-14",
-			Source: "from f10315454 (v1.2.1) to 2897142c4 (v1.8.0-pre4), in " +
-				"controller/agent.go:agentOpRaftJoinCluster",
-		},
-		{
-			ID: "ziti-1691", In: "ziti", Issue: "ziti#1691", Evidence: "commit", Open: false,
-			Ranges:    []Range{{"", "v0.32.0"}},
-			Fixed:     []string{"v0.32.1"},
-			ReadSince: "v0.32.0",
-			Source: "until 8c0bf8b88 (v0.32.1), in " +
-				"edge_router_manager.go:ReEnroll",
-		},
-		{
-			ID: "ziti-4195", In: "ziti", Issue: "ziti#4195", Evidence: "reported", Open: false,
-			Unknown: true,
-			Source:  "not known",
-		},
-		{
-			ID: "stalled-stream", In: "ziti", Issue: "none", Evidence: "text", Open: true,
-			Ranges: []Range{{"", "v2.1.0-pre4"}},
-			Source: "in every version that was read, in " +
-				"dispatcher_entity_change.go:ProcessPreCommit, " +
-				"events/formatter.go:AcceptLoggingEvent, " +
-				"stream_events.go:AcceptFormattedEvent",
-		},
-		{
-			ID: "keeps-service-id", In: "sdk-golang", Issue: "sdk-golang#238", Evidence: "commit", Open: false,
-			Ranges:    []Range{{"", "v0.20.115"}},
-			Fixed:     []string{"v0.20.116"},
-			ReadSince: "v0.20.115",
-			Source: "until 37bfc8d (v0.20.116), in " +
-				"ziti/ziti.go:listenerManager.createSessionWithBackoff",
-		},
-		{
-			ID: "binds-once", In: "sdk-golang", Issue: "sdk-golang#56", Evidence: "commit", Open: false,
-			Ranges:    []Range{{"", "v0.11.43"}},
-			Fixed:     []string{"v0.12.0"},
-			ReadSince: "v0.11.43",
-			Source:    "until b4815f0 (v0.12.0), in msg_mux.go:ExecuteClose",
-		},
-		{
-			ID: "no-login", In: "sdk-golang", Issue: "sdk-golang#394", Evidence: "commit", Open: false,
-			Ranges:    []Range{{"", "v0.20.20"}},
-			Fixed:     []string{"v0.20.21"},
-			ReadSince: "v0.20.20",
-			Source:    "until 21446de04 (v0.20.21), in ziti/ziti.go:refreshServices",
-		},
-		{
-			ID: "keeps-dead-session", In: "sdk-golang", Issue: "sdk-golang#495", Evidence: "commit", Open: false,
-			Ranges:    []Range{{"", "v0.22.24"}},
-			Fixed:     []string{"v0.22.25"},
-			ReadSince: "v0.22.24",
-			Source: "until 654358b79 (v0.22.25), in " +
-				"ziti/ziti.go:routerConnectionListenFailedEvent.handle",
-		},
-		{
-			ID: "logs-in-after-errors", In: "sdk-golang", Issue: "sdk-golang#501", Evidence: "commit", Open: false,
-			Ranges: []Range{{"", "v0.22.29"}},
-			Fixed:  []string{"v0.22.30"},
-			Source: "until 36243927c (v0.22.30), in ziti/ziti.go:Authenticate",
-		},
-		{
-			ID: "loses-routers", In: "sdk-golang", Issue: "sdk-golang#540", Evidence: "commit", Open: false,
-			Ranges: []Range{{"", "v0.23.19"}},
-			Fixed:  []string{"v0.23.20"},
-			Source: "until 8de699b29 (v0.23.20), in " +
-				"ziti/ziti.go:makeMoreListeners",
-		},
-		{
-			ID: "waits-a-day", In: "sdk-golang", Issue: "sdk-golang#777", Evidence: "commit", Open: false,
-			Ranges:     []Range{{"v0.22.30", "v1.2.0"}},
-			Fixed:      []string{"v1.2.1"},
-			Introduced: "2024-02-22",
-			Source: "from 36243927c (v0.22.30) to d2e05dc35 (v1.2.1), in " +
-				"ziti/ziti.go:RefreshApiSessionWithBackoff",
-		},
-		{
-			ID: "binds-for-ever", In: "sdk-golang", Issue: "sdk-golang#813", Evidence: "commit", Open: false,
-			Ranges: []Range{{"", "v1.2.7"}},
-			Fixed:  []string{"v1.2.8"},
-			Source: "until 245d0de32 (v1.2.8), in " +
-				"ziti/ziti.go:listenerManager.createSessionWithBackoff",
-		},
-		{
-			ID: "hangs-without-controllers", In: "sdk-golang", Issue: "sdk-golang#817", Evidence: "commit", Open: false,
-			Ranges:     []Range{{"v0.23.23", "v1.2.8"}},
-			Fixed:      []string{"v1.2.9"},
-			Introduced: "2024-04-10",
-			Source: "from 1b312ae (v0.23.23) to 7f9d028 (v1.2.9), in " +
-				"edge-apis/pool.go:ClientTransportPoolRandom.TryTransportForF; with several controllers",
-		},
-		{
-			ID: "ignores-hints", In: "sdk-golang", Issue: "sdk-golang#857", Evidence: "commit", Open: false,
-			Ranges: []Range{{"", "v1.3.1"}},
-			Fixed:  []string{"v1.4.0"},
-			Source: "until ffe7abf11 (v1.4.0), in " +
-				"ziti/ziti.go:listenerManager.run",
-		},
-		{
-			ID: "waits-long", In: "sdk-golang", Issue: "sdk-golang#927", Evidence: "commit", Open: false,
-			Ranges: []Range{{"", "v1.7.0"}},
-			Fixed:  []string{"v1.8.0"},
-			Source: "until 6e3f415 (v1.8.0), in " +
-				"ziti/ziti.go:RefreshApiSessionWithBackoff",
-		},
-		{
-			ID: "counts-channels", In: "sdk-golang", Issue: "sdk-golang#871", Evidence: "commit", Open: false,
-			Ranges: []Range{{"", "v1.4.2"}},
-			Fixed:  []string{"v1.5.0"},
-			Source: "until f02693aca (v1.5.0), in ziti/ziti.go:makeMoreListeners",
-		},
-		{
-			ID: "keeps-unconfirmed", In: "sdk-golang", Issue: "sdk-golang#884", Evidence: "commit", Open: false,
-			Ranges: []Range{{"", "v1.5.1"}},
-			Fixed:  []string{"v1.5.2"},
-			Source: "until 50fc9512d (v1.5.2), in network/listener.go:forward",
-		},
-		{
-			ID: "leaves-late-binds", In: "sdk-golang", Issue: "sdk-golang#883", Evidence: "commit", Open: false,
-			Ranges: []Range{{"", "v1.5.1"}},
-			Fixed:  []string{"v1.5.2"},
-			Source: "until 373aa3416 (v1.5.2), in network/listener.go:AddListener",
-		},
-		{
-			ID: "gives-up-early", In: "sdk-golang", Issue: "sdk-golang#887", Evidence: "commit", Open: false,
-			Ranges:     []Range{{"v1.2.8", "v1.5.1"}},
-			Fixed:      []string{"v1.5.2"},
-			Introduced: "2025-10-01",
-			Source: "from 245d0de32 (v1.2.8) to 39d6eae8f (v1.5.2), in " +
-				"ziti/ziti.go:listenerManager.run",
-		},
-		{
-			ID: "answers-old-way", In: "sdk-golang", Issue: "sdk-golang#902", Evidence: "commit", Open: false,
-			Ranges:     []Range{{"v1.1.0", "v1.5.3"}},
-			Fixed:      []string{"v1.5.4"},
-			Introduced: "2025-04-09",
-			Source: "from d59c480 (v1.1.0) to 98a6423 (v1.5.4), in " +
-				"edge/messages.go:ContentTypeConnInspectResponse",
-		},
-		{
-			ID: "forgets-updates", In: "sdk-golang", Issue: "sdk-golang#1041", Evidence: "commit", Open: false,
-			Ranges: []Range{{"", "v1.8.2"}, {"v1.9.0", "v2.0.0-pre4"}},
-			Fixed:  []string{"v1.8.3", "v2.0.0-pre5"},
-			Source: "until 94e28c6d (v2.0.0-pre5), 0b15300d (v1.8.3), in " +
-				"network/listener.go:multiListener.UpdateCostAndPrecedence",
-		},
-		{
-			ID: "misses-services", In: "ziti-tunnel", Issue: "ziti#170", Evidence: "commit", Open: false,
-			Ranges: []Range{{"", "v0.20.0"}},
-			Fixed:  []string{"v0.20.1"},
-			Source: "until edac1fd8c (v0.20.1), in host.go:runHost",
-		},
-		{
-			ID: "asks-once", In: "ziti-sdk-c", Issue: "ziti-sdk-c#456", Evidence: "commit", Open: false,
-			Ranges:    []Range{{"", "0.30.0"}},
-			Fixed:     []string{"0.30.1"},
-			ReadSince: "0.30.0",
-			Source: "until 9eb0ed5a (0.30.1), in " +
-				"connect.c:connect_get_net_session_cb",
-		},
-		{
-			ID: "keeps-old-channel", In: "ziti-sdk-c", Issue: "ziti-sdk-c#570", Evidence: "commit", Open: false,
-			Ranges:     []Range{{"0.34.0", "0.35.4"}},
-			Fixed:      []string{"0.35.5"},
-			Introduced: "2023-08-28",
-			Source: "from 739064f0 (0.34.0) to 7783c085 (0.35.5), in " +
-				"bind.c:process_bindings",
-		},
-		{
-			ID: "login-hangs", In: "ziti-sdk-c", Issue: "ziti-sdk-c#1117", Evidence: "commit", Open: false,
-			Ranges:     []Range{{"1.10.2", "1.18.4"}},
-			Fixed:      []string{"1.18.5"},
-			Introduced: "2025-12-23",
-			Source: "from 6b3dcc15 (1.10.2) to e8b249d8 (1.18.5), in " +
-				"library/oidc.c:oidc_client_refresh",
-		},
-		{
-			ID: "legacy-login-hangs", In: "ziti-sdk-c", Issue: "ziti-sdk-c#572", Evidence: "text", Open: true,
-			Ranges:     []Range{{"1.10.9", "1.18.7"}},
-			Introduced: "2026-01-30",
-			Source: "since b49d0624 (1.10.9), in " +
-				"legacy_auth.c:legacy_auth_refresh; where controllers have " +
-				"no OIDC",
-		},
-		{
-			ID: "keeps-reset-connection", In: "ziti-sdk-c", Issue: "ziti-sdk-c#990", Evidence: "commit", Open: false,
-			Ranges:     []Range{{"1.1.0", "1.14.3"}},
-			Fixed:      []string{"1.15.0"},
-			Introduced: "2024-06-04",
-			Source: "from 53c54feb (1.1.0) to 7cd27870 (1.15.0), in " +
-				"library/oidc.c:refresh_cb; where controllers have OIDC",
-		},
-		{
-			ID: "drops-unlisted", In: "ziti-sdk-c", Issue: "ziti-sdk-c#861", Evidence: "commit", Open: false,
-			Ranges: []Range{{"", "1.6.2"}},
-			Fixed:  []string{"1.6.3"},
-			Source: "until 45d498f7 (1.6.3), in library/ziti.c:edge_routers_cb",
-		},
-		{
-			ID: "forgets-refused", In: "ziti-sdk-c", Issue: "none", Evidence: "commit", Open: false,
-			Ranges:     []Range{{"1.3.5", "1.6.4"}},
-			Fixed:      []string{"1.6.5"},
-			Introduced: "2025-01-07",
-			Source: "from 06c12486 (1.3.5) to adbf816f (1.6.5), in " +
-				"bind.c:schedule_rebind, bind.c:bind_reply_cb",
-		},
-		{
-			ID: "keeps-token", In: "ziti-sdk-c", Issue: "none", Evidence: "commit", Open: false,
-			Ranges:     []Range{{"1.1.0", "1.10.5"}},
-			Fixed:      []string{"1.10.6"},
-			Introduced: "2024-06-04",
-			Source: "from 53c54feb (1.1.0) to 7014fa7f (1.10.6), in " +
-				"bind.c:get_service_cb, bind.c:bind_reply_cb",
-		},
-		{
-			ID: "switches-login", In: "ziti-sdk-c", Issue: "ziti-sdk-c#1106", Evidence: "commit", Open: false,
-			Ranges:     []Range{{"1.9.19", "1.18.3"}},
-			Fixed:      []string{"1.18.4"},
-			Introduced: "2025-12-06",
-			Source: "from 6d2c4e03 (1.9.19) to cb02fef8 (1.18.4), in " +
-				"library/ziti.c:version_pre_auth_cb; with controllers that " +
-				"announce OIDC and lack it",
-		},
-		{
-			ID: "hosts-twice", In: "ziti-edge-tunnel", Issue: "ziti-tunnel-sdk-c#1024", Evidence: "commit", Open: false,
-			Ranges: []Range{{"", "v1.9.7"}},
-			Fixed:  []string{"v1.9.8"},
-			Source: "until 6641e3aa (v1.9.8), in " +
-				"ziti_tunnel_cbs.c:ziti_sdk_c_on_service",
-		},
-		{
-			ID: "never-returns", In: "ziti-sdk-jvm", Issue: "ziti-sdk-jvm#325", Evidence: "commit", Open: false,
-			Ranges:    []Range{{"", "v0.23.17"}},
-			Fixed:     []string{"v0.23.18"},
-			ReadSince: "v0.23.17",
-			Source: "until 140bdd981 (v0.23.18), in " +
-				"ZitiServerSocketChannel.kt:doBind",
-		},
-		{
-			ID: "forgets-unavailable", In: "ziti-sdk-c", Issue: "ziti-sdk-py#75", Evidence: "text", Open: true,
-			Ranges: []Range{{"", "1.18.7"}},
-			Source: "in every version that was read, in bind.c:get_service_cb",
-		},
-		{
-			ID: "keeps-first-login", In: "ziti-sdk-jvm", Issue: "ziti-sdk-jvm#805", Evidence: "text", Open: true,
-			Ranges:     []Range{{"v0.30.0", "v0.33.1"}},
-			Introduced: "2025-04-29",
-			Source: "since 997e9ec (v0.30.0), in " +
-				"ZitiContextImpl.kt:maintainApiSession; apiSession is not " +
-				"renewed",
-		},
-		{
-			ID: "c-one-router", In: "ziti-sdk-c", Issue: "ziti-sdk-c#443", Evidence: "commit", Open: false,
-			Ranges: []Range{{"", "0.32.8"}},
-			Fixed:  []string{"0.33.0"},
-			Source: "until 40a8a035 (0.33.0), in bind.c:ziti_bind; a listener " +
-				"has one channel",
-		},
-		{
-			ID: "zrok-many-routers", In: "zrok", Issue: "zrok#535", Evidence: "commit", Open: false,
-			Ranges: []Range{{"", "v0.4.22"}},
-			Fixed:  []string{"v0.4.23"},
-			Source: "until c3855fdb (v0.4.23), in proxy/backend.go:NewBackend; " +
-				"MaxConnections: 64",
-		},
-		{
-			ID: "ziti agent cluster restore-from-db", In: "ziti", Issue: "none", Evidence: "text", Open: true,
-			Ranges: []Range{{"v1.4.0", "v2.1.0-pre4"}},
-			Source: "ziti/cmd/agentcli/agent.go",
-		},
-		{
-			ID: "ziti agent controller init-from-db", In: "ziti", Issue: "none", Evidence: "text", Open: false,
-			Ranges: []Range{{"v0.34.0", "v1.3.3"}},
-			Source: "ziti/cmd/agentcli/agent.go",
-		},
-		{
-			ID: "ziti fabric validate router-ert-terminators", In: "ziti", Issue: "none", Evidence: "text", Open: true,
-			Ranges: []Range{{"v1.4.0", "v2.1.0-pre4"}},
-			Source: "ziti/cmd/fabric/validate_router_ert_terminators.go",
-		},
-		{
-			ID: "ziti ops verify network", In: "ziti", Issue: "none", Evidence: "text", Open: true,
-			Ranges: []Range{{"v1.4.0", "v2.1.0-pre4"}},
-			Source: "ziti/cmd/ops/verify/ops_verify_network.go",
-		},
-		{
-			ID: "ziti ops verify-network", In: "ziti", Issue: "none", Evidence: "text", Open: false,
-			Ranges: []Range{{"v1.1.10", "v1.3.3"}},
-			Source: "ziti/cmd/verify/ops_verify_network.go",
-		},
-		{
-			ID: "ha: enabled", In: "ziti", Issue: "none", Evidence: "text", Open: false,
-			Ranges: []Range{{"v0.34.0", "v1.2.2"}},
-			Source: "router/config.go",
-		},
-		{
-			ID: "type: cluster", In: "ziti", Issue: "none", Evidence: "text", Open: true,
-			Ranges: []Range{{"v1.3.0", "v2.1.0-pre4"}},
-			Source: "controller/event/cluster.go",
-		},
-		{
-			ID: "type: connect", In: "ziti", Issue: "none", Evidence: "text", Open: true,
-			Ranges: []Range{{"v1.2.0", "v2.1.0-pre4"}},
-			Source: "controller/event/connect.go",
-		},
-		{
-			ID: "type: fabric.cluster", In: "ziti", Issue: "none", Evidence: "text", Open: false,
-			Ranges: []Range{{"v0.34.0", "v1.2.2"}},
-			Source: "controller/event/cluster.go",
-		},
-		{
-			ID: "type: sdk", In: "ziti", Issue: "none", Evidence: "text", Open: true,
-			Ranges: []Range{{"v1.2.0", "v2.1.0-pre4"}},
-			Source: "controller/event/sdk.go",
-		},
-	}
+// The caller must not change it.
+func All() []Fact { return facts }
+
+var facts = []Fact{ //tidy:ok constant table
+	{
+		ID: "B01", In: "ziti", Issue: "ziti#2121, ziti#1936", Evidence: "commit", Open: false,
+		Ranges: []Range{{"", "v1.2.2"}},
+		Fixed:  []string{"v1.3.0"},
+		Partly: "Fixed earlier for services of programs in v1.1.0, for " +
+			"routers with ha.enabled in v1.1.8",
+		Source: "until e09c56867 (v1.3.0), in tunnel/factory.go:NewFactory, " +
+			"manager.go:AddEdgeSessionRemovedListener; the fix selects " +
+			"the new tunneler wherever the controllers offer the router " +
+			"data model",
+	},
+	{
+		ID: "B02", In: "ziti", Issue: "none", Evidence: "commit", Open: false,
+		Ranges: []Range{{"", "v1.2.2"}},
+		Fixed:  []string{"v1.3.0"},
+		Partly: "Fixed earlier for routers with ha.enabled in v1.1.8",
+		Source: "until e09c56867 (v1.3.0), in tunnel/factory.go:NewFactory",
+	},
+	{
+		ID: "B03", In: "ziti", Issue: "ziti#2007", Evidence: "commit", Open: false,
+		Ranges:     []Range{{"v0.34.0", "v1.1.1"}},
+		Fixed:      []string{"v1.1.2"},
+		Introduced: "2024-02-23",
+		Source: "from 09542c772 (v0.34.0) to 09d8f42f8 (v1.1.2), in " +
+			"state/manager.go:ActiveApiSessionTokens",
+	},
+	{
+		ID: "B04", In: "ziti", Issue: "none", Evidence: "commit", Open: false,
+		Ranges: []Range{{"", "v1.2.2"}},
+		Fixed:  []string{"v1.3.0"},
+		Partly: "Fixed earlier for routers with ha.enabled in v1.1.8",
+		Source: "until e09c56867 (v1.3.0), in tunnel/factory.go:NewFactory",
+	},
+	{
+		ID: "B05", In: "ziti", Issue: "ziti#2288", Evidence: "commit", Open: false,
+		Ranges:     []Range{{"v1.1.8", "v1.3.3"}},
+		Fixed:      []string{"v1.4.0"},
+		Introduced: "2024-07-23",
+		Source: "from 094542732 (v1.1.8) to ec57c80ff (v1.4.0), in " +
+			"tunnel_v2/tunneler.go:NotifyServiceChange, " +
+			"subscriber.go:IdentityService.Equals",
+	},
+	{
+		ID: "B06", In: "ziti", Issue: "ziti#2599", Evidence: "commit", Open: false,
+		Introduced: "2024-12-17",
+		Source: "from 6517a7c22 (v1.3.0) to a4d66f863 (v1.3.0), in " +
+			"state/manager.go:subscribeToDataModelUpdates",
+	},
+	{
+		ID: "B07", In: "ziti", Issue: "none", Evidence: "commit", Open: false,
+		Ranges:     []Range{{"v1.1.8", "v1.2.2"}},
+		Fixed:      []string{"v1.3.0"},
+		Introduced: "2024-07-23",
+		Source: "from 094542732 (v1.1.8) to 6517a7c22 (v1.3.0), in " +
+			"tunnel_v2/tunneler.go:Start, sync_instant.go:synchronize",
+	},
+	{
+		ID: "B08", In: "ziti", Issue: "none", Evidence: "commit", Open: false,
+		Ranges: []Range{{"", "v1.3.3"}},
+		Fixed:  []string{"v1.4.0"},
+		Source: "until ec57c80ff (v1.4.0), in " +
+			"tunnel_v2/fabric.go:establishTerminatorWithRetry",
+	},
+	{
+		ID: "B09", In: "ziti", Issue: "none", Evidence: "commit", Open: false,
+		Ranges: []Range{{"", "v1.3.3"}},
+		Fixed:  []string{"v1.4.0"},
+		Source: "until ec57c80ff (v1.4.0), in " +
+			"tunnel_v2/fabric.go:tunnelTerminator.Close",
+	},
+	{
+		ID: "B10", In: "ziti", Issue: "edge#1027", Evidence: "commit", Open: false,
+		Ranges:    []Range{{"", "v0.25.10"}},
+		Fixed:     []string{"v0.25.11"},
+		ReadSince: "v0.25.10",
+		Source: "until bfdb275fd (v0.25.11), in " +
+			"xgress_edge/listener.go:processBind",
+	},
+	{
+		ID: "B11", In: "ziti", Issue: "edge#1509", Evidence: "commit", Open: false,
+		Ranges:    []Range{{"", "v0.28.0"}},
+		Fixed:     []string{"v0.28.1"},
+		ReadSince: "v0.28.0",
+		Source: "until 30897e9df (v0.28.1), in " +
+			"xgress_edge/listener.go:HandleClose",
+	},
+	{
+		ID: "B12", In: "ziti", Issue: "edge#1512", Evidence: "commit", Open: false,
+		Ranges:     []Range{{"v0.28.0", "v0.28.0"}},
+		Fixed:      []string{"v0.28.1"},
+		Introduced: "2023-04-14",
+		ReadSince:  "v0.28.0",
+		Source: "from bd1b25f60 (v0.28.0) to f31f84934 (v0.28.1), in " +
+			"common.go:baseSessionRequestContext.newChangeContext",
+	},
+	{
+		ID: "B13", In: "ziti", Issue: "edge#1355", Evidence: "commit", Open: false,
+		Ranges:    []Range{{"", "v0.27.5"}},
+		Fixed:     []string{"v0.27.6"},
+		ReadSince: "v0.27.5",
+		Source: "until 431df859b (v0.27.6), in " +
+			"create_tunnel_terminator.go:CreateTerminator",
+	},
+	{
+		ID: "B14", In: "ziti", Issue: "edge#1362", Evidence: "commit", Open: false,
+		Ranges:    []Range{{"", "v0.27.5"}},
+		Fixed:     []string{"v0.27.6"},
+		ReadSince: "v0.27.5",
+		Source:    "until f0b434d51 (v0.27.6), in tunnel/fabric.go:HostService",
+	},
+	{
+		ID: "B15", In: "ziti", Issue: "ziti#1446", Evidence: "commit", Open: false,
+		Ranges:    []Range{{"", "v0.31.0"}},
+		Fixed:     []string{"v0.31.1"},
+		ReadSince: "v0.31.0",
+		Source: "until db6554ee0 (v0.31.1), in " +
+			"xgress_edge/listener.go:processBindV2",
+	},
+	{
+		ID: "B16", In: "ziti", Issue: "ziti#1685", Evidence: "commit", Open: false,
+		Ranges:     []Range{{"v0.30.4", "v0.31.4"}},
+		Fixed:      []string{"v0.32.0"},
+		Introduced: "2023-09-26",
+		ReadSince:  "v0.31.4",
+		Source: "from b12f1d33f (v0.30.4) to 26c6263fa (v0.32.0), in " +
+			"xgress_edge/fabric.go:edgeTerminator.close, " +
+			"xgress_edge/hosted.go:establishTerminator",
+	},
+	{
+		ID: "B17", In: "ziti", Issue: "ziti#1733, ziti#1734", Evidence: "commit", Open: false,
+		Ranges: []Range{{"", "v1.3.3"}},
+		Fixed:  []string{"v1.4.0"},
+		Source: "until ec57c80ff (v1.4.0), in " +
+			"tunnel_v2/fabric.go:HostService; for routers' own services",
+	},
+	{
+		ID: "B18", In: "ziti", Issue: "ziti#1794", Evidence: "commit", Open: false,
+		Ranges:    []Range{{"", "v0.32.2"}},
+		Fixed:     []string{"v0.33.0"},
+		ReadSince: "v0.32.2",
+		Source: "until fab81e4cd (v0.33.0), in " +
+			"router_messaging.go:terminatorCreatedEvent.handle; these " +
+			"versions did validate when a router connected; the switch " +
+			"of the model leaves that out, too",
+	},
+	{
+		ID: "B19", In: "ziti", Issue: "none", Evidence: "commit", Open: false,
+		Ranges:     []Range{{"v0.33.0", "v1.2.0"}},
+		Fixed:      []string{"v1.2.1"},
+		Introduced: "2024-02-16",
+		Source: "from fab81e4cd (v0.33.0) to 32eddd61c (v1.2.1), in " +
+			"router_messaging.go:terminatorValidationRespReceived.handle",
+	},
+	{
+		ID: "B20", In: "ziti", Issue: "none", Evidence: "commit", Open: false,
+		Ranges: []Range{{"", "v1.2.0"}},
+		Fixed:  []string{"v1.2.1"},
+		Source: "until 32eddd61c (v1.2.1), in " +
+			"router_messaging.go:sendTerminatorValidationRequest",
+	},
+	{
+		ID: "B21", In: "ziti", Issue: "ziti#2171", Evidence: "commit", Open: false,
+		Ranges: []Range{{"", "v1.1.5"}},
+		Fixed:  []string{"v1.1.6"},
+		Source: "until ef9a31359 (v1.1.6), in env/ctrl.go:CheckHeartBeat",
+	},
+	{
+		ID: "B22", In: "ziti", Issue: "ziti#2471", Evidence: "commit", Open: false,
+		Ranges: []Range{{"", "v1.1.20"}},
+		Fixed:  []string{"v1.2.0"},
+		Source: "until adf861053 (v1.2.0), in " +
+			"xgress_edge/hosted.go:establishTerminator",
+	},
+	{
+		ID: "B23", In: "ziti", Issue: "ziti#2217, ziti#2533", Evidence: "commit", Open: false,
+		Ranges: []Range{{"", "v1.2.0"}},
+		Fixed:  []string{"v1.2.1"},
+		Source: "until 32eddd61c (v1.2.1), in " +
+			"router_messaging.go:sendTerminatorValidationRequest",
+	},
+	{
+		ID: "B24", In: "ziti", Issue: "ziti#3609", Evidence: "commit", Open: false,
+		Ranges:     []Range{{"v1.4.0", "v2.0.0-pre3"}},
+		Fixed:      []string{"v2.0.0-pre4"},
+		Introduced: "2025-02-25",
+		Source: "from ec57c80ff (v1.4.0) to e1638173c (v2.0.0-pre4), in " +
+			"remove_terminators.go:handleRemoveTerminators",
+	},
+	{
+		ID: "B25", In: "ziti", Issue: "ziti#2807", Evidence: "commit", Open: false,
+		Introduced: "2025-02-25",
+		Source: "from ec57c80ff (v1.4.0) to 30da593c1 (v1.4.0), in " +
+			"tunnel_v2/dialer.go:IsTerminatorValid",
+	},
+	{
+		ID: "B26", In: "ziti", Issue: "none", Evidence: "commit", Open: false,
+		Ranges:     []Range{{"v1.4.0", "v1.6.5"}},
+		Fixed:      []string{"v1.6.6"},
+		Introduced: "2025-02-25",
+		Source: "from ec57c80ff (v1.4.0) to 10f4ad046 (v1.6.6), in " +
+			"create_tunnel_terminator_v2.go:CreateTerminator; with the " +
+			"older tunnelers: ziti up to v1.6.5",
+	},
+	{
+		ID: "B27", In: "ziti", Issue: "ziti#3420", Evidence: "commit", Open: false,
+		Ranges:     []Range{{"v1.4.0", "v1.6.9"}, {"v1.7.0", "v1.8.0-pre2"}},
+		Fixed:      []string{"v1.6.10", "v1.8.0-pre3"},
+		Introduced: "2025-02-25",
+		Source: "from 30da593c1 (v1.4.0) to 67ee98c73 (v1.8.0-pre3), " +
+			"dd82c29e2 (v1.6.10), in tunnel_v2/fabric.go:HostService",
+	},
+	{
+		ID: "B28", In: "ziti", Issue: "none", Evidence: "commit", Open: true,
+		Ranges:     []Range{{"v1.6.10", "v1.6.23"}, {"v1.8.0-pre3", "v2.1.0-pre4"}},
+		Introduced: "2025-12-04",
+		Source: "since 67ee98c73 (v1.8.0-pre3), dd82c29e2 (v1.6.10), in " +
+			"hosting.go:GetTerminatorIdCacheKey",
+	},
+	{
+		ID: "B29", In: "ziti", Issue: "ziti#3318", Evidence: "commit", Open: false,
+		Ranges: []Range{{"", "v1.6.14"}, {"v1.7.0", "v1.8.0-pre2"}},
+		Fixed:  []string{"v1.6.15", "v1.8.0-pre3"},
+		Source: "until ffe6e16b7 (v1.8.0-pre3), 40cbe4460 (v1.6.15), in " +
+			"handler_peer_ctrl/command.go:HandleReceive",
+	},
+	{
+		ID: "B30", In: "ziti", Issue: "ziti#3524", Evidence: "commit", Open: false,
+		Ranges: []Range{{"", "v1.8.0-pre5"}},
+		Fixed:  []string{"v2.0.0-pre1"},
+		Source: "until 45bf52744 (v2.0.0-pre1), in " +
+			"xgress_edge/hosted.go:HandleCreateTerminatorResponse, " +
+			"create_tunnel_terminator_v2.go:CreateTerminator",
+	},
+	{
+		ID: "B31", In: "ziti", Issue: "ziti#3609", Evidence: "commit", Open: false,
+		Ranges: []Range{{"", "v2.0.0-pre3"}},
+		Fixed:  []string{"v2.0.0-pre4"},
+		Source: "until e1638173c (v2.0.0-pre4), in " +
+			"xgress_edge/hosted.go:evaluateEstablishQueue, " +
+			"xgress_edge/hosted.go:evaluatePostCreateInspects",
+	},
+	{
+		ID: "B32", In: "ziti", Issue: "none", Evidence: "commit", Open: false,
+		Introduced: "2026-01-15",
+		Source: "from c18a594b5 (v2.0.0-pre1) to 398a402d1 (v2.0.0-pre1), in " +
+			"hosted.go:NotifyOfCtrlChange",
+	},
+	{
+		ID: "B33", In: "ziti", Issue: "none", Evidence: "commit", Open: false,
+		Ranges:     []Range{{"v1.4.0", "v1.8.0-pre5"}},
+		Fixed:      []string{"v2.0.0-pre1"},
+		Introduced: "2025-02-25",
+		Source: "from ec57c80ff (v1.4.0) to 4567bdb03 (v2.0.0-pre1), in " +
+			"hosted.go:HandleReestablish, env/ctrls.go:notifyOfChange",
+	},
+	{
+		ID: "B34", In: "ziti", Issue: "ziti#3500 to ziti#3504", Evidence: "commit", Open: false,
+		Ranges:     []Range{{"v1.3.0", "v1.8.0-pre5"}},
+		Fixed:      []string{"v2.0.0-pre1"},
+		Introduced: "2024-12-17",
+		Source: "from 6517a7c22 (v1.3.0) to c18a594b5 (v2.0.0-pre1), in " +
+			"dataStateChangeSetEvent.go:HandleReceive",
+	},
+	{
+		ID: "B35", In: "ziti", Issue: "ziti#3425", Evidence: "commit", Open: false,
+		Introduced: "2025-10-07",
+		Source: "from d37c721c8 (v1.8.0-pre3) to 3b81e2aa4 (v1.8.0-pre3), in " +
+			"subscriber.go:initialize",
+	},
+	{
+		ID: "B36", In: "ziti", Issue: "ziti#3599", Evidence: "commit", Open: false,
+		Ranges:     []Range{{"v1.1.8", "v1.8.0-pre5"}},
+		Fixed:      []string{"v2.0.0-pre1"},
+		Introduced: "2024-07-23",
+		Source: "from 094542732 (v1.1.8) to 8f84dad9e (v2.0.0-pre1), in " +
+			"tunnel_v2/tunneler.go:Start, " +
+			"dataStateChangeSetEvent.go:HandleReceive",
+	},
+	{
+		ID: "B37", In: "ziti", Issue: "ziti#3778", Evidence: "commit", Open: false,
+		Ranges:     []Range{{"v2.0.0-pre4", "v2.0.0-pre10"}},
+		Fixed:      []string{"v2.0.0-pre11"},
+		Introduced: "2026-02-20",
+		Source: "from e1638173c (v2.0.0-pre4) to 8003d2b27 (v2.0.0-pre11), " +
+			"in state/manager.go:SetRouterDataModel",
+	},
+	{
+		ID: "B38", In: "ziti", Issue: "ziti#4011", Evidence: "commit", Open: false,
+		Ranges:     []Range{{"v2.0.0-pre4", "v2.0.0"}},
+		Fixed:      []string{"v2.0.1"},
+		Introduced: "2026-02-20",
+		Source: "from e1638173c (v2.0.0-pre4) to e1c3c4a99 (v2.1.0-pre1), " +
+			"f8bc731c2 (v2.0.1), in " +
+			"xgress_edge/hosted.go:evaluatePostCreateInspects; with " +
+			"sdk-golang v1.1.0 to v1.5.3",
+	},
+	{
+		ID: "B39", In: "ziti", Issue: "ziti#4160", Evidence: "commit", Open: false,
+		Ranges:     []Range{{"v1.4.0", "v2.0.2"}, {"v2.1.0-pre1", "v2.1.0-pre1"}},
+		Fixed:      []string{"v2.0.3", "v2.1.0-pre2"},
+		Introduced: "2025-02-25",
+		Source: "from ec57c80ff (v1.4.0) to d838e209a (v2.1.0-pre2), " +
+			"c0bf5b712 (v2.0.3), in " +
+			"create_tunnel_terminator_v2.go:CreateTerminator; for " +
+			"services that routers host; for those of programs: ziti up " +
+			"to v2.0.2 and v2.1.0-pre1",
+	},
+	{
+		ID: "B40", In: "ziti", Issue: "ziti#4193", Evidence: "commit", Open: false,
+		Ranges:     []Range{{"v1.4.0", "v2.1.0-pre1"}},
+		Fixed:      []string{"v2.1.0-pre2"},
+		Introduced: "2025-02-25",
+		Source: "from ec57c80ff (v1.4.0) to d7076430c (v2.1.0-pre2), in " +
+			"hosted.go:evaluateEstablishQueue",
+	},
+	{
+		ID: "B41", In: "ziti", Issue: "ziti#4234", Evidence: "commit", Open: false,
+		Ranges: []Range{{"", "v1.6.19"}, {"v1.7.0", "v2.0.2"}, {"v2.1.0-pre1", "v2.1.0-pre1"}},
+		Fixed:  []string{"v1.6.20", "v2.0.3", "v2.1.0-pre2"},
+		Source: "until b353d2d9b (v2.1.0-pre2), 8ef4e50b0 (v2.0.3), " +
+			"1aa6ee324 (v1.6.20), in " +
+			"remove_terminators.go:handleRemoveTerminators",
+	},
+	{
+		ID: "B42", In: "ziti", Issue: "ziti#4196", Evidence: "commit", Open: false,
+		Ranges: []Range{{"", "v1.6.22"}, {"v1.7.0", "v2.0.3"}, {"v2.1.0-pre1", "v2.1.0-pre1"}},
+		Fixed:  []string{"v1.6.23", "v2.0.4", "v2.1.0-pre2"},
+		Source: "until 647c4daa1 (v2.1.0-pre2), 99ca242ec (v2.0.4), " +
+			"4fcdbbe42 (v1.6.23), in router_manager.go:MarkDisconnected, " +
+			"network.go:DisconnectRouter",
+	},
+	{
+		ID: "B43", In: "ziti", Issue: "ziti#4196", Evidence: "commit", Open: false,
+		Ranges:     []Range{{"v1.4.0", "v1.6.22"}, {"v1.7.0", "v2.0.3"}, {"v2.1.0-pre1", "v2.1.0-pre1"}},
+		Fixed:      []string{"v1.6.23", "v2.0.4", "v2.1.0-pre2"},
+		Introduced: "2025-02-25",
+		Source: "from ec57c80ff (v1.4.0) to d50ff07db (v2.1.0-pre2), " +
+			"c3712949c (v2.0.4), 07af702d5 (v1.6.23), in " +
+			"env/ctrls.go:Add; 07af702d5 was written anew for its " +
+			"release line",
+	},
+	{
+		ID: "B44", In: "ziti", Issue: "ziti#4196", Evidence: "commit", Open: false,
+		Ranges:     []Range{{"v2.0.0-pre1", "v2.0.3"}, {"v2.1.0-pre1", "v2.1.0-pre1"}},
+		Fixed:      []string{"v2.0.4", "v2.1.0-pre2"},
+		Introduced: "2026-01-16",
+		Source: "from 90112219a (v2.0.0-pre1) to 8b123f30b (v2.1.0-pre2), " +
+			"22646c748 (v2.0.4), in env/ctrls.go:connectToController",
+	},
+	{
+		ID: "B45", In: "ziti", Issue: "ziti#4247", Evidence: "commit", Open: false,
+		Ranges: []Range{{"", "v2.0.3"}, {"v2.1.0-pre1", "v2.1.0-pre1"}},
+		Fixed:  []string{"v2.0.4", "v2.1.0-pre2"},
+		Source: "until db39bd0a8 (v2.1.0-pre2), 6c817dbbc (v2.0.4), in " +
+			"env/ctrl.go:CheckHeartBeat",
+	},
+	{
+		ID: "B46", In: "ziti", Issue: "ziti#4248", Evidence: "commit", Open: false,
+		Ranges:     []Range{{"v2.0.0-pre1", "v2.0.3"}, {"v2.1.0-pre1", "v2.1.0-pre1"}},
+		Fixed:      []string{"v2.0.4", "v2.1.0-pre2"},
+		Introduced: "2026-01-16",
+		Source: "from 90112219a (v2.0.0-pre1) to 62fbc6357 (v2.1.0-pre2), " +
+			"e9194e875 (v2.0.4), in env/ctrls.go:connectToController, " +
+			"router.go:startControlPlane; for a lost connection; the " +
+			"check itself: ziti up to v2.0.3 and v2.1.0-pre1",
+	},
+	{
+		ID: "B47", In: "ziti", Issue: "ziti#4141", Evidence: "commit", Open: false,
+		Ranges:     []Range{{"v2.0.0-pre12", "v2.0.2"}, {"v2.1.0-pre1", "v2.1.0-pre1"}},
+		Fixed:      []string{"v2.0.3", "v2.1.0-pre2"},
+		Introduced: "2026-04-20",
+		Source: "from 9ac9a4f17 (v2.0.0-pre12) to 091ca0ef0 (v2.1.0-pre2), " +
+			"47f21654d (v2.0.3), in " +
+			"service_policy_store.go:initializeLocal, " +
+			"service_policy_enforcer.go:Run",
+	},
+	{
+		ID: "B48", In: "ziti", Issue: "ziti#3509", Evidence: "commit", Open: false,
+		Ranges: []Range{{"", "v1.8.0-pre5"}},
+		Fixed:  []string{"v2.0.0-pre1"},
+		Source: "until 0a78938ba (v2.0.0-pre1), in " +
+			"xgress_edge/listener.go:handleBindAccessLost; for programs " +
+			"that log in with OIDC",
+	},
+	{
+		ID: "B49", In: "ziti", Issue: "ziti#3636", Evidence: "commit", Open: false,
+		Ranges:     []Range{{"v1.4.0", "v1.6.14"}, {"v1.7.0", "v2.0.0-pre2"}},
+		Fixed:      []string{"v1.6.15", "v2.0.0-pre3"},
+		Introduced: "2025-02-25",
+		Source: "from ec57c80ff (v1.4.0) to 46cd641c7 (v2.0.0-pre3), " +
+			"f5091982b (v1.6.15), in " +
+			"tunnel_v2/hosted.go:evaluateEstablishQueue, " +
+			"rate_limiter.go:adaptiveRateLimitTracker.backoff; for " +
+			"services that routers host; for those of programs: ziti " +
+			"v0.33.0 to v1.6.14 and v1.7.0 to v2.0.0-pre2",
+	},
+	{
+		ID: "B50", In: "ziti", Issue: "none", Evidence: "commit", Open: false,
+		Ranges: []Range{{"", "v1.2.2"}},
+		Fixed:  []string{"v1.3.0"},
+		Partly: "Fixed earlier for routers with ha.enabled in v1.1.8",
+		Source: "until e09c56867 (v1.3.0), in tunnel/factory.go:NewFactory",
+	},
+	{
+		ID: "B51", In: "ziti", Issue: "ziti#2533, ziti#1715", Evidence: "commit", Open: false,
+		Ranges: []Range{{"", "v1.2.0"}},
+		Fixed:  []string{"v1.2.1"},
+		Source: "until 32eddd61c (v1.2.1), in mesh.go:Peer.HandleClose; " +
+			"be11c8bf5 fixed a part",
+	},
+	{
+		ID: "B52", In: "sdk-golang", Issue: "none", Evidence: "text", Open: true,
+		Ranges:     []Range{{"v1.5.0", "v2.0.0-pre7"}},
+		Introduced: "2026-02-11",
+		Source: "since f02693aca (v1.5.0), in ziti/ziti.go:NotifyStartOver; " +
+			"doc/design/sdk-hosting-recovery-fix.md of openziti/ziti at " +
+			"3fe6ff784",
+	},
+	{
+		ID: "B53", In: "ziti", Issue: "ziti#2046", Evidence: "commit", Open: false,
+		Ranges: []Range{{"", "v1.1.5"}},
+		Fixed:  []string{"v1.1.6"},
+		Source: "until 1388ec2d0 (v1.1.6), in " +
+			"edge_router_manager.go:ListForIdentityAndServiceWithTx",
+	},
+	{
+		ID: "B54", In: "ziti", Issue: "ziti#4125", Evidence: "commit", Open: false,
+		Ranges:     []Range{{"v1.7.0", "v2.0.2"}, {"v2.1.0-pre1", "v2.1.0-pre1"}},
+		Fixed:      []string{"v2.0.3", "v2.1.0-pre2"},
+		Introduced: "2025-10-15",
+		Source: "from bb5cc51a9 (v1.7.0) to 42823383b (v2.1.0-pre2), " +
+			"c25d2d554 (v2.0.3), in session_router.go:Create",
+	},
+	{
+		ID: "B55", In: "ziti", Issue: "ziti#4145", Evidence: "commit", Open: false,
+		Ranges:     []Range{{"v1.7.0", "v2.0.2"}, {"v2.1.0-pre1", "v2.1.0-pre1"}},
+		Fixed:      []string{"v2.0.3", "v2.1.0-pre2"},
+		Introduced: "2025-10-15",
+		Source: "from bb5cc51a9 (v1.7.0) to f219e6d03 (v2.1.0-pre2), " +
+			"9054e77ff (v2.0.3), in " +
+			"handler_edge_ctrl/common.go:loadFromBolt",
+	},
+	{
+		ID: "B56", In: "ziti", Issue: "ziti#4369", Evidence: "commit", Open: false,
+		Ranges:     []Range{{"v2.0.0-pre1", "v2.0.4"}, {"v2.1.0-pre1", "v2.1.0-pre2"}},
+		Fixed:      []string{"v2.0.5", "v2.1.0-pre3"},
+		Introduced: "2026-02-12",
+		Source: "from 4567bdb03 (v2.0.0-pre1) to 64e8910a8 (v2.1.0-pre3), " +
+			"9e3d5a199 (v2.0.5), in env/ctrls.go:notifyOfChange",
+	},
+	{
+		ID: "B57", In: "ziti", Issue: "ziti#4439", Evidence: "commit", Open: false,
+		Ranges:     []Range{{"v1.1.8", "v1.6.21"}, {"v1.7.0", "v1.8.0-pre2"}},
+		Fixed:      []string{"v1.6.22", "v1.8.0-pre3"},
+		Introduced: "2024-07-23",
+		Source: "from 094542732 (v1.1.8) to d37c721c8 (v1.8.0-pre3), " +
+			"9cb8373b9 (v1.6.22), in tunnel_v2/tunneler.go:Start, " +
+			"sync_instant.go:InstantStrategy.Initialize; in clusters",
+	},
+	{
+		ID: "S11", In: "ziti", Issue: "ziti#4156", Evidence: "text", Open: true,
+		Ranges:     []Range{{"v1.4.0", "v2.1.0-pre4"}},
+		Introduced: "2025-02-25",
+		Source: "since ec57c80ff (v1.4.0), in " +
+			"tunnel_v2/hosted.go:RemoveTerminatorsRateLimited; services " +
+			"that routers host; for those of programs: ziti v0.33.0 to " +
+			"v2.0.6 and v2.1.0-pre1 to v2.1.0-pre2",
+	},
+	{
+		ID: "S24", In: "ziti", Issue: "none", Evidence: "text", Open: true,
+		Ranges: []Range{{"", "v2.1.0-pre4"}},
+		Source: "in every version that was read, in " +
+			"handler_ctrl/connect.go:HandleConnection",
+	},
+	{
+		ID: "S03", In: "ziti", Issue: "none", Evidence: "model", Open: true,
+		Ranges: []Range{{"", "v1.3.3"}, {"v2.0.0-pre1", "v2.1.0-pre4"}},
+		Fixed:  []string{"v1.4.0"},
+		Source: "until ec57c80ff (v1.4.0), and again since c18a594b5 " +
+			"(v2.0.0-pre1), in hosted.go:NotifyOfCtrlChange",
+	},
+	{
+		ID: "S05", In: "ziti", Issue: "none", Evidence: "text", Open: true,
+		Ranges: []Range{{"", "v2.1.0-pre4"}},
+		Source: "in every version that was read, in " +
+			"router_messaging.go:sendTerminatorValidationRequest",
+	},
+	{
+		ID: "S06", In: "ziti", Issue: "none", Evidence: "text", Open: true,
+		Ranges:     []Range{{"v1.6.10", "v1.6.23"}, {"v1.8.0-pre3", "v2.1.0-pre4"}},
+		Introduced: "2025-12-04",
+		Source: "since 67ee98c73 (v1.8.0-pre3), dd82c29e2 (v1.6.10), in " +
+			"hosting.go:GetTerminatorIdCacheKey; the same as B28",
+	},
+	{
+		ID: "S09", In: "ziti", Issue: "none", Evidence: "model", Open: true,
+		Ranges:     []Range{{"v1.4.0", "v2.1.0-pre4"}},
+		Introduced: "2025-02-25",
+		Source: "since ec57c80ff (v1.4.0), in " +
+			"tunnel_v2/hosted.go:HandleCreateTerminatorResponse",
+	},
+	{
+		ID: "S31", In: "ziti", Issue: "none", Evidence: "text", Open: true,
+		Ranges:     []Range{{"v2.1.0-pre2", "v2.1.0-pre4"}},
+		Introduced: "2026-07-31",
+		Source: "since d7076430c (v2.1.0-pre2), in " +
+			"tunnel/hosted.go:evaluateEstablishQueue",
+	},
+	{
+		ID: "S01", In: "ziti", Issue: "none", Evidence: "text", Open: true,
+		Ranges:     []Range{{"v1.2.1", "v2.1.0-pre4"}},
+		Introduced: "2024-05-29",
+		Source: "since 32eddd61c (v1.2.1), in " +
+			"env/ctrls.go:GetModelUpdateCtrlChannel",
+	},
+	{
+		ID: "no-controllers", In: "ziti", Issue: "ziti#4503", Evidence: "commit", Open: false,
+		Ranges: []Range{{"", "v1.6.22"}, {"v1.7.0", "v2.0.8"}, {"v2.1.0-pre1", "v2.1.0-pre2"}},
+		Fixed:  []string{"v1.6.23", "v2.0.9", "v2.1.0-pre3"},
+		Source: "until 813608598 (v2.1.0-pre3), 647539247 (v2.0.9), " +
+			"7ed86d8b4 (v1.6.23), in ctrl_reporter.go:AcceptMetrics",
+	},
+	{
+		ID: "skipped-change", In: "ziti", Issue: "none", Evidence: "text", Open: true,
+		Ranges:     []Range{{"v2.0.0-pre1", "v2.1.0-pre4"}},
+		Introduced: "2026-02-22",
+		Source: "since 8f84dad9e (v2.0.0-pre1), in " +
+			"dataStateChangeSetEvent.go:HandleReceive; gap detected",
+	},
+	{
+		ID: "cut-off-controller", In: "ziti", Issue: "ziti#2627", Evidence: "text", Open: true,
+		Ranges:     []Range{{"v1.3.0", "v2.1.0-pre4"}},
+		Introduced: "2024-12-17",
+		Source: "since 6517a7c22 (v1.3.0), in " +
+			"state/manager.go:checkRouterDataModelSubscription",
+	},
+	{
+		ID: "late-renewal", In: "ziti", Issue: "none", Evidence: "text", Open: true,
+		Ranges:     []Range{{"v1.3.0", "v2.1.0-pre4"}},
+		Introduced: "2024-12-17",
+		Source: "since 6517a7c22 (v1.3.0), in " +
+			"state/manager.go:subscribeToDataModelUpdates",
+	},
+	{
+		ID: "clock-step", In: "ziti", Issue: "none", Evidence: "text", Open: true,
+		Ranges: []Range{{"", "v2.1.0-pre4"}},
+		Source: "in every version that was read, in " +
+			"handler_ctrl/bind.go:CheckHeartBeat",
+	},
+	{
+		ID: "clock-step-routers", In: "ziti", Issue: "none", Evidence: "text", Open: true,
+		Ranges:     []Range{{"v2.0.4", "v2.0.9"}, {"v2.1.0-pre2", "v2.1.0-pre4"}},
+		Introduced: "2026-07-31",
+		Source: "since db39bd0a8 (v2.1.0-pre2), 6c817dbbc (v2.0.4), in " +
+			"env/ctrl.go:timeSinceLastResponse",
+	},
+	{
+		ID: "moved-controller", In: "ziti", Issue: "none", Evidence: "text", Open: true,
+		Ranges:     []Range{{"v2.0.0-pre4", "v2.1.0-pre4"}},
+		Introduced: "2026-02-11",
+		Source: "since 6b869cea9 (v2.0.0-pre4), in " +
+			"env/ctrls.go:UpdateControllerDetails",
+	},
+	{
+		ID: "closed-database", In: "ziti", Issue: "none", Evidence: "text", Open: true,
+		Ranges: []Range{{"", "v2.1.0-pre4"}},
+		Source: "in every version that was read, in raft/fsm.go:Restore, " +
+			"posture_response_model.go:evaluate",
+	},
+	{
+		ID: "raft-log", In: "ziti", Issue: "none", Evidence: "text", Open: true,
+		Ranges:     []Range{{"v2.1.0-pre1", "v2.1.0-pre4"}},
+		Introduced: "2026-06-01",
+		Source: "since 0aefe599c (v2.1.0-pre1), in run/root.go:PreRun; " +
+			"NewHcLogrusLogger lacks the new hook",
+	},
+	{
+		ID: "S02", In: "ziti", Issue: "ziti#4573", Evidence: "commit", Open: false,
+		Ranges:     []Range{{"v1.2.1", "v2.0.8"}, {"v2.1.0-pre1", "v2.1.0-pre2"}},
+		Fixed:      []string{"v2.0.9", "v2.1.0-pre3"},
+		Introduced: "2024-05-29",
+		Source: "from 32eddd61c (v1.2.1) to 942d1a72b (v2.1.0-pre3), " +
+			"4da6c79b5 (v2.0.9), in " +
+			"update_ctrl_addresses.go:HandleReceive, " +
+			"update_ctrl_addresses.go:acceptLeaderClaim",
+	},
+	{
+		ID: "S27", In: "ziti", Issue: "ziti#4155", Evidence: "commit", Open: false,
+		Ranges:     []Range{{"v0.33.0", "v2.0.6"}, {"v2.1.0-pre1", "v2.1.0-pre2"}},
+		Fixed:      []string{"v2.0.7", "v2.1.0-pre3"},
+		Introduced: "2024-02-16",
+		Source: "from fab81e4cd (v0.33.0) to d89523927 (v2.1.0-pre3), " +
+			"982928958 (v2.0.7), in " +
+			"xgress_edge/hosted.go:evaluateEstablishQueue, " +
+			"fabric.go:replaceRateLimitCallback; 928d7a734 began the fix",
+	},
+	{
+		ID: "S32", In: "ziti", Issue: "ziti#4580", Evidence: "commit", Open: false,
+		Ranges: []Range{{"", "v2.0.8"}, {"v2.1.0-pre1", "v2.1.0-pre2"}},
+		Fixed:  []string{"v2.0.9", "v2.1.0-pre3"},
+		Source: "until 05a6bc23b (v2.1.0-pre3), 0c39bf5fa (v2.0.9), in " +
+			"create_terminator_v2.go:applyToExisting",
+	},
+	{
+		ID: "S46", In: "ziti", Issue: "ziti#4573, ziti#4753", Evidence: "commit", Open: false,
+		Ranges:     []Range{{"v1.3.0", "v2.0.8"}, {"v2.1.0-pre1", "v2.1.0-pre2"}},
+		Fixed:      []string{"v2.0.9", "v2.1.0-pre3"},
+		Introduced: "2025-01-10",
+		Source: "from f147fc6b9 (v1.3.0) to 2fa704324 (v2.1.0-pre3), " +
+			"6a2015dcd (v2.0.9), in raft/fsm.go:loadServers, " +
+			"update_ctrl_addresses.go:applyLeaderList; 942d1a72b began " +
+			"the fix",
+	},
+	{
+		ID: "S58", In: "ziti", Issue: "ziti#4573", Evidence: "commit", Open: false,
+		Ranges: []Range{{"", "v1.6.22"}, {"v1.7.0", "v2.0.8"}, {"v2.1.0-pre1", "v2.1.0-pre2"}},
+		Fixed:  []string{"v1.6.23", "v2.0.9", "v2.1.0-pre3"},
+		Source: "until 942d1a72b (v2.1.0-pre3), 4da6c79b5 (v2.0.9), " +
+			"35bac1e90 (v1.6.23), in " +
+			"update_ctrl_addresses.go:applyFollowerList",
+	},
+	{
+		ID: "S59", In: "ziti", Issue: "ziti#4478", Evidence: "commit", Open: false,
+		Ranges:     []Range{{"v2.0.4", "v2.0.6"}, {"v2.1.0-pre2", "v2.1.0-pre2"}},
+		Fixed:      []string{"v2.0.7", "v2.1.0-pre3"},
+		Introduced: "2026-07-31",
+		Source: "from db39bd0a8 (v2.1.0-pre2), 6c817dbbc (v2.0.4) to " +
+			"9c3c9033b (v2.1.0-pre3), 3bac861a2 (v2.0.7), in " +
+			"env/ctrl.go:CheckHeartBeat, " +
+			"env/ctrls.go:learnControllerDetail; the fix of B45 caused it",
+	},
+	{
+		ID: "S60", In: "ziti", Issue: "ziti#4753", Evidence: "commit", Open: false,
+		Ranges:     []Range{{"v1.3.0", "v2.0.8"}, {"v2.1.0-pre1", "v2.1.0-pre2"}},
+		Fixed:      []string{"v2.0.9", "v2.1.0-pre3"},
+		Introduced: "2025-01-10",
+		Source: "from f147fc6b9 (v1.3.0) to 2fa704324 (v2.1.0-pre3), " +
+			"6a2015dcd (v2.0.9), in raft/fsm.go:loadServers, " +
+			"raft/raft.go:syncFsmConfiguration",
+	},
+	{
+		ID: "S61", In: "ziti", Issue: "ziti#4580", Evidence: "commit", Open: false,
+		Ranges: []Range{{"", "v1.6.22"}, {"v1.7.0", "v2.0.8"}, {"v2.1.0-pre1", "v2.1.0-pre2"}},
+		Fixed:  []string{"v1.6.23", "v2.0.9", "v2.1.0-pre3"},
+		Source: "until 05a6bc23b (v2.1.0-pre3), 0c39bf5fa (v2.0.9), " +
+			"af71f7a5d (v1.6.23), in " +
+			"xgress_edge/hosted.go:reconcileCreate",
+	},
+	{
+		ID: "S62", In: "ziti", Issue: "ziti#4156", Evidence: "commit", Open: false,
+		Ranges: []Range{{"", "v2.0.6"}, {"v2.1.0-pre1", "v2.1.0-pre2"}},
+		Fixed:  []string{"v2.0.7", "v2.1.0-pre3"},
+		Source: "until 444999bc5 (v2.1.0-pre3), 0e788171a (v2.0.7), in " +
+			"hosted.go:evaluateDeleteQueue, " +
+			"fabric.go:hasOutstandingCreate",
+	},
+	{
+		ID: "S63", In: "ziti", Issue: "ziti#4529", Evidence: "commit", Open: false,
+		Ranges: []Range{{"", "v2.1.0-pre2"}},
+		Fixed:  []string{"v2.1.0-pre3"},
+		Source: "until bdf8a698d (v2.1.0-pre3), in dialer.go:lookupHost, " +
+			"network.go:selectPath",
+	},
+	{
+		ID: "S64", In: "ziti", Issue: "ziti#4156", Evidence: "commit", Open: false,
+		Ranges:     []Range{{"v0.33.0", "v2.0.6"}, {"v2.1.0-pre1", "v2.1.0-pre2"}},
+		Fixed:      []string{"v2.0.7", "v2.1.0-pre3"},
+		Introduced: "2024-02-16",
+		Source: "from fab81e4cd (v0.33.0) to 444999bc5 (v2.1.0-pre3), " +
+			"0e788171a (v2.0.7), in " +
+			"xgress_edge/hosted.go:evaluateDeleteQueue, " +
+			"xgress_edge/fabric.go:scheduleRetryBackoff",
+	},
+	{
+		ID: "S65", In: "ziti", Issue: "ziti#4580", Evidence: "commit", Open: false,
+		Ranges: []Range{{"", "v2.0.8"}, {"v2.1.0-pre1", "v2.1.0-pre2"}},
+		Fixed:  []string{"v2.0.9", "v2.1.0-pre3"},
+		Source: "until 05a6bc23b (v2.1.0-pre3), 0c39bf5fa (v2.0.9), in " +
+			"create_tunnel_terminator_v2.go:readExistingTerminator",
+	},
+	{
+		ID: "S66", In: "ziti", Issue: "ziti#4156", Evidence: "commit", Open: false,
+		Ranges: []Range{{"", "v2.0.6"}, {"v2.1.0-pre1", "v2.1.0-pre2"}},
+		Fixed:  []string{"v2.0.7", "v2.1.0-pre3"},
+		Source: "until 444999bc5 (v2.1.0-pre3), 0e788171a (v2.0.7), in " +
+			"xgress_edge/hosted.go:removeTerminatorsV2",
+	},
+	{
+		ID: "S73", In: "ziti", Issue: "ziti#4580", Evidence: "commit", Open: false,
+		Ranges: []Range{{"", "v1.6.22"}, {"v1.7.0", "v2.0.8"}, {"v2.1.0-pre1", "v2.1.0-pre2"}},
+		Fixed:  []string{"v1.6.23", "v2.0.9", "v2.1.0-pre3"},
+		Source: "until 05a6bc23b (v2.1.0-pre3), 0c39bf5fa (v2.0.9), " +
+			"af71f7a5d (v1.6.23), in " +
+			"xgress_edge/listener.go:processUpdateBind",
+	},
+	{
+		ID: "S74", In: "ziti", Issue: "ziti#4580", Evidence: "commit", Open: false,
+		Ranges: []Range{{"", "v1.6.22"}, {"v1.7.0", "v2.0.8"}, {"v2.1.0-pre1", "v2.1.0-pre2"}},
+		Fixed:  []string{"v1.6.23", "v2.0.9", "v2.1.0-pre3"},
+		Source: "until 05a6bc23b (v2.1.0-pre3), 0c39bf5fa (v2.0.9), " +
+			"af71f7a5d (v1.6.23), in xgress_edge/fabric.go:replace, " +
+			"xgress_edge/fabric.go:completeEstablish",
+	},
+	{
+		ID: "S75", In: "ziti", Issue: "ziti#4596", Evidence: "commit", Open: false,
+		Ranges: []Range{{"", "v1.6.22"}, {"v1.7.0", "v2.0.8"}, {"v2.1.0-pre1", "v2.1.0-pre2"}},
+		Fixed:  []string{"v1.6.23", "v2.0.9", "v2.1.0-pre3"},
+		Source: "until 2349cc921 (v2.1.0-pre3), 928c731ef (v2.0.9), " +
+			"77204caf3 (v1.6.23), in " +
+			"fabric.go:tunnelTerminator.updateCostAndPrecedence, " +
+			"hosted.go:HostedServiceRegistry.establishTerminator",
+	},
+	{
+		ID: "S67", In: "ziti", Issue: "none", Evidence: "commit", Open: true,
+		Ranges:     []Range{{"v2.0.7", "v2.0.9"}, {"v2.1.0-pre3", "v2.1.0-pre4"}},
+		Introduced: "2026-09-24",
+		Source: "since 444999bc5 (v2.1.0-pre3), 0e788171a (v2.0.7), in " +
+			"xgress_edge/hosted.go:removeTerminatorsV2",
+	},
+	{
+		ID: "S68", In: "ziti", Issue: "none", Evidence: "commit", Open: true,
+		Ranges:     []Range{{"v2.0.9", "v2.0.9"}, {"v2.1.0-pre3", "v2.1.0-pre4"}},
+		Introduced: "2026-10-13",
+		Source: "since 05a6bc23b (v2.1.0-pre3), 0c39bf5fa (v2.0.9), in " +
+			"create_terminator_v2.go:applyToExisting",
+	},
+	{
+		ID: "S69", In: "ziti", Issue: "none", Evidence: "commit", Open: true,
+		Ranges:     []Range{{"v2.0.9", "v2.0.9"}, {"v2.1.0-pre3", "v2.1.0-pre4"}},
+		Introduced: "2026-10-13",
+		Source: "since 05a6bc23b (v2.1.0-pre3), 0c39bf5fa (v2.0.9), in " +
+			"create_terminator_v2.go:applyToExisting",
+	},
+	{
+		ID: "S79", In: "ziti", Issue: "none", Evidence: "commit", Open: true,
+		Ranges:     []Range{{"v2.0.9", "v2.0.9"}, {"v2.1.0-pre3", "v2.1.0-pre4"}},
+		Introduced: "2026-10-13",
+		Source: "since 05a6bc23b (v2.1.0-pre3), 0c39bf5fa (v2.0.9), in " +
+			"xgress_edge/fabric.go:updateCostAndPrecedence, " +
+			"xgress_edge/hosted.go:reconcileCreate",
+	},
+	{
+		ID: "S80", In: "ziti", Issue: "none", Evidence: "commit", Open: true,
+		Ranges:     []Range{{"v1.6.23", "v1.6.23"}, {"v2.0.9", "v2.0.9"}, {"v2.1.0-pre3", "v2.1.0-pre4"}},
+		Introduced: "2026-10-16",
+		Source: "since 942d1a72b (v2.1.0-pre3), 4da6c79b5 (v2.0.9), " +
+			"35bac1e90 (v1.6.23), in " +
+			"update_ctrl_addresses.go:applyFollowerList",
+	},
+	{
+		ID: "stale-yes", In: "ziti", Issue: "none", Evidence: "commit", Open: false,
+		Ranges: []Range{{"", "v1.6.5"}},
+		Fixed:  []string{"v1.6.6"},
+		Source: "until 10f4ad046 (v1.6.6), in " +
+			"create_tunnel_terminator_v2.go:CreateTerminator; B26",
+	},
+	{
+		ID: "ziti-4160", In: "ziti", Issue: "ziti#4160", Evidence: "commit", Open: false,
+		Ranges: []Range{{"", "v2.0.2"}, {"v2.1.0-pre1", "v2.1.0-pre1"}},
+		Fixed:  []string{"v2.0.3", "v2.1.0-pre2"},
+		Source: "until d838e209a (v2.1.0-pre2), c0bf5b712 (v2.0.3), in " +
+			"create_terminator_v2.go:CreateTerminatorV2; B39",
+	},
+	{
+		ID: "ziti-4248", In: "ziti", Issue: "ziti#4248", Evidence: "commit", Open: false,
+		Ranges: []Range{{"", "v2.0.3"}, {"v2.1.0-pre1", "v2.1.0-pre1"}},
+		Fixed:  []string{"v2.0.4", "v2.1.0-pre2"},
+		Source: "until 62fbc6357 (v2.1.0-pre2), e9194e875 (v2.0.4), in " +
+			"router.go:startControlPlane; B46",
+	},
+	{
+		ID: "ziti-3636", In: "ziti", Issue: "ziti#3636", Evidence: "commit", Open: false,
+		Ranges:     []Range{{"v0.33.0", "v1.6.14"}, {"v1.7.0", "v2.0.0-pre2"}},
+		Fixed:      []string{"v1.6.15", "v2.0.0-pre3"},
+		Introduced: "2024-02-16",
+		Source: "from fab81e4cd (v0.33.0) to 46cd641c7 (v2.0.0-pre3), " +
+			"f5091982b (v1.6.15), in " +
+			"rate_limiter.go:adaptiveRateLimitTracker.backoff; B49",
+	},
+	{
+		ID: "ziti-4018", In: "ziti", Issue: "ziti#4018", Evidence: "text", Open: false,
+		Ranges: []Range{{"", "v1.2.2"}},
+		Fixed:  []string{"v1.3.0"},
+		Source: "until e09c56867 (v1.3.0), in " +
+			"xgress_edge/hosted.go:establishTerminator; routers, with " +
+			"controllers since bb5cc51a9",
+	},
+	{
+		ID: "ziti-1936", In: "ziti", Issue: "ziti#1936", Evidence: "commit", Open: false,
+		Ranges: []Range{{"", "v1.0.0"}},
+		Fixed:  []string{"v1.1.0"},
+		Source: "until ac7c4848c (v1.1.0), in " +
+			"manager.go:AddEdgeSessionRemovedListener; services that " +
+			"programs host",
+	},
+	{
+		ID: "ziti-2692", In: "ziti", Issue: "ziti#2692", Evidence: "commit", Open: false,
+		Ranges:     []Range{{"v1.3.0", "v1.3.1"}},
+		Fixed:      []string{"v1.3.2"},
+		Introduced: "2025-01-10",
+		Source: "from f147fc6b9 (v1.3.0) to 57a367b48 (v1.3.2), in " +
+			"raft/fsm.go:loadServers",
+	},
+	{
+		ID: "empty-endpoints", In: "ziti", Issue: "ziti#2692", Evidence: "commit", Open: false,
+		Ranges: []Range{{"", "v1.3.1"}},
+		Fixed:  []string{"v1.3.2"},
+		Source: "until 57a367b48 (v1.3.2), in " +
+			"router/router.go:getInitialCtrlEndpoints",
+	},
+	{
+		ID: "ziti-3021", In: "ziti", Issue: "ziti#3021", Evidence: "commit", Open: false,
+		Ranges:     []Range{{"v1.1.8", "v1.8.0-pre2"}},
+		Fixed:      []string{"v1.8.0-pre3"},
+		Introduced: "2024-07-23",
+		Source: "from 094542732 (v1.1.8) to d37c721c8 (v1.8.0-pre3), in " +
+			"tunnel_v2/tunneler.go:Start, rtx.go:handleModelChange",
+	},
+	{
+		ID: "ziti-2707", In: "ziti", Issue: "ziti#2707", Evidence: "commit", Open: false,
+		Ranges:     []Range{{"v1.1.8", "v1.3.3"}},
+		Fixed:      []string{"v1.4.0"},
+		Introduced: "2024-07-23",
+		Source: "from 094542732 (v1.1.8) to 03870760c (v1.4.0), in " +
+			"tunnel_v2/tunneler.go:Start, rtx.go:handleModelChange",
+	},
+	{
+		ID: "ziti-3613", In: "ziti", Issue: "ziti#3613", Evidence: "commit", Open: false,
+		Ranges:     []Range{{"v2.0.0-pre1", "v2.0.0-pre1"}},
+		Fixed:      []string{"v2.0.0-pre2"},
+		Introduced: "2026-01-15",
+		Source: "from c18a594b5 (v2.0.0-pre1) to a228ab454 (v2.0.0-pre2), in " +
+			"raft/raft.go:InitClusterIdCmd.Apply",
+	},
+	{
+		ID: "ziti-2682", In: "ziti", Issue: "ziti#2682", Evidence: "commit", Open: false,
+		Ranges:     []Range{{"v1.2.0", "v1.3.0"}},
+		Fixed:      []string{"v1.3.1"},
+		Introduced: "2024-10-21",
+		Source: "from fb809263b (v1.2.0) to d0c06854d (v1.3.1), in " +
+			"raft/raft.go:Bootstrap",
+	},
+	{
+		ID: "ziti-3857", In: "ziti", Issue: "ziti#3857", Evidence: "commit", Open: false,
+		Ranges:     []Range{{"v2.0.0-pre12", "v2.0.0-pre12"}},
+		Fixed:      []string{"v2.0.0-pre13"},
+		Introduced: "2026-04-23",
+		Source: "from 8297a817b (v2.0.0-pre12) to 27a4d74ff (v2.0.0-pre13), " +
+			"in cert_origin.go:IsFirstPartyCert",
+	},
+	{
+		ID: "ziti-4184", In: "ziti", Issue: "ziti#4184", Evidence: "commit", Open: false,
+		Ranges:    []Range{{"", "v1.6.19"}, {"v1.7.0", "v2.0.2"}, {"v2.1.0-pre1", "v2.1.0-pre1"}},
+		Fixed:     []string{"v1.6.20", "v2.0.3", "v2.1.0-pre2"},
+		ReadSince: "v1.6.20",
+		Source: "until 34a001faa (v2.1.0-pre2), 7b639eafc (v2.0.3), " +
+			"29727da4e (v1.6.20), in " +
+			"xgress_common/connection.go:ReadPayload; nobody has traced " +
+			"when it began",
+	},
+	{
+		ID: "ziti-2891", In: "ziti", Issue: "ziti#2891", Evidence: "commit", Open: false,
+		Ranges:     []Range{{"v1.4.0", "v1.4.3"}},
+		Fixed:      []string{"v1.5.0"},
+		Introduced: "2025-01-24",
+		Source: "from 03870760c (v1.4.0) to ed6194b33 (v1.5.0), in " +
+			"controller.go:InitializeRaftFromBoltDb",
+	},
+	{
+		ID: "ziti-1916", In: "ziti", Issue: "ziti#1916", Evidence: "commit", Open: false,
+		Ranges:     []Range{{"v0.34.0", "v0.34.2"}},
+		Fixed:      []string{"v0.34.3"},
+		Introduced: "2024-02-23",
+		Source: "from 09542c772 (v0.34.0) to 103cde6d4 (v0.34.3), in " +
+			"xgress_edge/listener.go:processConnect, " +
+			"handler_edge_ctrl/common.go:loadSession; in clusters",
+	},
+	{
+		ID: "ziti-2272", In: "ziti", Issue: "ziti#2272", Evidence: "commit", Open: false,
+		Ranges:     []Range{{"v0.34.0", "v1.1.8"}},
+		Fixed:      []string{"v1.1.9"},
+		Introduced: "2024-02-23",
+		Source: "from 09542c772 (v0.34.0) to 15f5ecc75 (v1.1.9), in " +
+			"env/appenv.go:ValidateAccessToken",
+	},
+	{
+		ID: "ziti-4116", In: "ziti", Issue: "ziti#4116", Evidence: "text", Open: true,
+		Ranges:     []Range{{"v1.6.8", "v2.1.0-pre4"}},
+		Introduced: "2025-08-26",
+		ReadSince:  "v1.6.8",
+		Source: "since f116212ed (v1.6.8), in " +
+			"env/appenv.go:GetRootTlsJwtSigner",
+	},
+	{
+		ID: "ziti-2813", In: "ziti", Issue: "ziti#2813", Evidence: "reported", Open: false,
+		Unknown: true,
+		Source:  "not known",
+	},
+	{
+		ID: "ziti-3769", In: "ziti", Issue: "ziti#3769", Evidence: "reported", Open: false,
+		Unknown: true,
+		Source:  "not known",
+	},
+	{
+		ID: "ziti-2508", In: "ziti", Issue: "ziti#2508", Evidence: "reported", Open: false,
+		Unknown: true,
+		Source:  "not known",
+	},
+	{
+		ID: "ziti-2238", In: "ziti", Issue: "ziti#2238", Evidence: "commit", Open: false,
+		Ranges: []Range{{"", "v1.8.0-pre5"}},
+		Fixed:  []string{"v2.0.0-pre1"},
+		Source: "until 398a402d1 (v2.0.0-pre1), in " +
+			"tunnel/servicepoll.go:pollServices; where a router runs the " +
+			"old tunneler",
+	},
+	{
+		ID: "startup-timeout", In: "ziti", Issue: "none", Evidence: "text", Open: true,
+		Ranges: []Range{{"", "v2.1.0-pre4"}},
+		Source: "in every version that was read, in " +
+			"router.go:startControlPlane; by design; before 23c55b6bf it " +
+			"exited at the first failure",
+	},
+	{
+		ID: "ziti-2694", In: "ziti", Issue: "ziti#2694", Evidence: "commit", Open: false,
+		Ranges:     []Range{{"v1.3.0", "v1.3.2"}},
+		Fixed:      []string{"v1.3.3"},
+		Introduced: "2024-12-18",
+		Source: "from 37a80da89 (v1.3.0) to b96ae50b0 (v1.3.3), in " +
+			"handler_ctrl/bind.go:BindChannel",
+	},
+	{
+		ID: "ziti-2596", In: "ziti", Issue: "ziti#2596", Evidence: "commit", Open: false,
+		Ranges:     []Range{{"v1.3.0", "v1.8.0-pre5"}},
+		Fixed:      []string{"v2.0.0-pre1"},
+		Introduced: "2024-12-18",
+		Source: "from 37a80da89 (v1.3.0) to 398a402d1 (v2.0.0-pre1), in " +
+			"handler_ctrl/bind.go:BindChannel; routers; controllers " +
+			"before the first commit do not offer the router data model",
+	},
+	{
+		ID: "ziti-3569", In: "ziti", Issue: "ziti#3569", Evidence: "commit", Open: true,
+		Ranges:     []Range{{"v2.0.0-pre1", "v2.1.0-pre4"}},
+		Introduced: "2026-02-11",
+		Source: "since 84c98e248 (v2.0.0-pre1), in " +
+			"handler_ctrl/bind.go:BindChannel; routers; by design, they " +
+			"refuse controllers before that commit",
+	},
+	{
+		ID: "ziti-3624", In: "ziti", Issue: "ziti#3624", Evidence: "commit", Open: false,
+		Ranges:     []Range{{"v2.0.0-pre1", "v2.0.0-pre1"}},
+		Fixed:      []string{"v2.0.0-pre2"},
+		Introduced: "2026-01-16",
+		Source: "from 90112219a (v2.0.0-pre1) to 8acf90cdf (v2.0.0-pre2), in " +
+			"handler_ctrl/accept.go:HandleGroupedUnderlay; controllers, " +
+			"with routers before the first commit",
+	},
+	{
+		ID: "ziti-1914", In: "ziti", Issue: "ziti#1914", Evidence: "commit", Open: false,
+		Ranges:     []Range{{"v0.34.2", "v0.34.2"}},
+		Fixed:      []string{"v0.34.3"},
+		Introduced: "2024-03-19",
+		Source: "from 8c7b3b2e8 (v0.34.2) to 84711f460 (v0.34.3), in " +
+			"controller_manager.go:PeersConnected; the same versions " +
+			"have ziti#1911",
+	},
+	{
+		ID: "ziti-2343", In: "ziti", Issue: "ziti#2343", Evidence: "commit", Open: false,
+		Ranges: []Range{{"", "v1.1.8"}},
+		Fixed:  []string{"v1.1.9"},
+		Source: "until e8c69453c (v1.1.9), in mesh.go:Peer.HandleClose",
+	},
+	{
+		ID: "ziti-2374", In: "ziti", Issue: "ziti#2374", Evidence: "commit", Open: false,
+		Ranges:     []Range{{"v0.34.0", "v1.1.9"}},
+		Fixed:      []string{"v1.1.10"},
+		Introduced: "2024-02-23",
+		Source: "from 09542c772 (v0.34.0) to f82525ab9 (v1.1.10), in " +
+			"state/manager.go:GetApiSession; also reported as ziti#2584",
+	},
+	{
+		ID: "both-audiences", In: "ziti", Issue: "ziti#2374", Evidence: "commit", Open: false,
+		Ranges:     []Range{{"v1.1.9", "v1.1.9"}},
+		Fixed:      []string{"v1.1.10"},
+		Introduced: "2024-08-07",
+		Source: "from 15f5ecc75 (v1.1.9) to f82525ab9 (v1.1.10), in " +
+			"state/manager.go:GetApiSession; these versions reject every " +
+			"signed login",
+	},
+	{
+		ID: "no-ack-sender", In: "ziti", Issue: "ziti#2920", Evidence: "commit", Open: false,
+		Ranges:     []Range{{"v1.5.1", "v1.5.1"}},
+		Fixed:      []string{"v1.5.2"},
+		Introduced: "2025-03-22",
+		Source: "from f73e08e94 (v1.5.1) to 2af57615e (v1.5.2), in " +
+			"xgress/xgress.go:SendEmptyAck; the changelog of the fixed " +
+			"version gives a panic as the reason for the revert",
+	},
+	{
+		ID: "ziti-3777", In: "ziti", Issue: "ziti#3777", Evidence: "commit", Open: false,
+		Ranges:     []Range{{"v2.0.0-pre8", "v2.0.0-pre10"}},
+		Fixed:      []string{"v2.0.0-pre11"},
+		Introduced: "2026-03-25",
+		Source: "from 7b4ae12c0 (v2.0.0-pre8) to 6a3292e80 (v2.0.0-pre11), " +
+			"in network/network.go:Network.CreateCircuit",
+	},
+	{
+		ID: "ziti-4108", In: "ziti", Issue: "ziti#4108", Evidence: "commit", Open: false,
+		Ranges:    []Range{{"", "v1.6.17"}, {"v1.7.0", "v2.0.1"}},
+		Fixed:     []string{"v1.6.18", "v2.0.2"},
+		ReadSince: "v1.6.18",
+		Source: "until 0cefe735d (v2.1.0-pre1), 1dc6df28a (v2.0.2), " +
+			"dc863f432 (v1.6.18), in terminator_store.go:FillEntity; " +
+			"nobody has traced when it began",
+	},
+	{
+		ID: "ziti-4206", In: "ziti", Issue: "ziti#4206", Evidence: "commit", Open: false,
+		Ranges:     []Range{{"v1.2.0", "v1.6.18"}, {"v1.7.0", "v2.0.2"}, {"v2.1.0-pre1", "v2.1.0-pre1"}},
+		Fixed:      []string{"v1.6.19", "v2.0.3", "v2.1.0-pre2"},
+		Introduced: "2024-10-02",
+		Source: "from 16f0a858e (v1.2.0) to 0451ca7eb (v2.1.0-pre2), " +
+			"d3fa41a6f (v2.0.3), 18518041b (v1.6.19), in " +
+			"identity_manager.go:ScanForDisconnectedRouters",
+	},
+	{
+		ID: "ziti-4114", In: "ziti", Issue: "ziti#4114", Evidence: "commit", Open: false,
+		Ranges:     []Range{{"v1.6.8", "v1.6.19"}, {"v1.7.0", "v1.8.0-pre5"}},
+		Fixed:      []string{"v1.6.20", "v2.0.0-pre1"},
+		Introduced: "2025-08-13",
+		Source: "from 226407471 (v1.6.8) to b6327c891 (v1.6.20), 234c10b12 " +
+			"(v2.0.0-pre1), in factory.go:NewFactory, " +
+			"tunnel_v2/dialer.go:Inspect",
+	},
+	{
+		ID: "ziti-2055", In: "ziti", Issue: "ziti#2055", Evidence: "commit", Open: false,
+		Ranges: []Range{{"", "v1.1.2"}},
+		Fixed:  []string{"v1.1.3"},
+		Source: "until f8682c687 (v1.1.3), in " +
+			"controller/agent.go:agentOpRaftList, " +
+			"controller/agent.go:agentOpRaftAddPeer, " +
+			"controller/agent.go:agentOpInitFromDb",
+	},
+	{
+		ID: "ziti-2922", In: "ziti", Issue: "ziti#2922", Evidence: "commit", Open: false,
+		Ranges: []Range{{"", "v1.5.18"}},
+		Fixed:  []string{"v1.6.0"},
+		Source: "until d1dad0bc0 (v1.6.0), in " +
+			"raft/member.go:HandleAddPeerAsLeader",
+	},
+	{
+		ID: "ziti-3452", In: "ziti", Issue: "ziti#3452", Evidence: "commit", Open: false,
+		Ranges:     []Range{{"v1.2.1", "v1.8.0-pre3"}},
+		Fixed:      []string{"v1.8.0-pre4"},
+		Introduced: "2024-11-14",
+		Source: "from f10315454 (v1.2.1) to 2897142c4 (v1.8.0-pre4), in " +
+			"controller/agent.go:agentOpRaftJoinCluster",
+	},
+	{
+		ID: "ziti-1691", In: "ziti", Issue: "ziti#1691", Evidence: "commit", Open: false,
+		Ranges:    []Range{{"", "v0.32.0"}},
+		Fixed:     []string{"v0.32.1"},
+		ReadSince: "v0.32.0",
+		Source: "until 8c0bf8b88 (v0.32.1), in " +
+			"edge_router_manager.go:ReEnroll",
+	},
+	{
+		ID: "ziti-4195", In: "ziti", Issue: "ziti#4195", Evidence: "reported", Open: false,
+		Unknown: true,
+		Source:  "not known",
+	},
+	{
+		ID: "stalled-stream", In: "ziti", Issue: "none", Evidence: "text", Open: true,
+		Ranges: []Range{{"", "v2.1.0-pre4"}},
+		Source: "in every version that was read, in " +
+			"dispatcher_entity_change.go:ProcessPreCommit, " +
+			"events/formatter.go:AcceptLoggingEvent, " +
+			"stream_events.go:AcceptFormattedEvent",
+	},
+	{
+		ID: "keeps-service-id", In: "sdk-golang", Issue: "sdk-golang#238", Evidence: "commit", Open: false,
+		Ranges:    []Range{{"", "v0.20.115"}},
+		Fixed:     []string{"v0.20.116"},
+		ReadSince: "v0.20.115",
+		Source: "until 37bfc8d (v0.20.116), in " +
+			"ziti/ziti.go:listenerManager.createSessionWithBackoff",
+	},
+	{
+		ID: "binds-once", In: "sdk-golang", Issue: "sdk-golang#56", Evidence: "commit", Open: false,
+		Ranges:    []Range{{"", "v0.11.43"}},
+		Fixed:     []string{"v0.12.0"},
+		ReadSince: "v0.11.43",
+		Source:    "until b4815f0 (v0.12.0), in msg_mux.go:ExecuteClose",
+	},
+	{
+		ID: "no-login", In: "sdk-golang", Issue: "sdk-golang#394", Evidence: "commit", Open: false,
+		Ranges:    []Range{{"", "v0.20.20"}},
+		Fixed:     []string{"v0.20.21"},
+		ReadSince: "v0.20.20",
+		Source:    "until 21446de04 (v0.20.21), in ziti/ziti.go:refreshServices",
+	},
+	{
+		ID: "keeps-dead-session", In: "sdk-golang", Issue: "sdk-golang#495", Evidence: "commit", Open: false,
+		Ranges:    []Range{{"", "v0.22.24"}},
+		Fixed:     []string{"v0.22.25"},
+		ReadSince: "v0.22.24",
+		Source: "until 654358b79 (v0.22.25), in " +
+			"ziti/ziti.go:routerConnectionListenFailedEvent.handle",
+	},
+	{
+		ID: "logs-in-after-errors", In: "sdk-golang", Issue: "sdk-golang#501", Evidence: "commit", Open: false,
+		Ranges: []Range{{"", "v0.22.29"}},
+		Fixed:  []string{"v0.22.30"},
+		Source: "until 36243927c (v0.22.30), in ziti/ziti.go:Authenticate",
+	},
+	{
+		ID: "loses-routers", In: "sdk-golang", Issue: "sdk-golang#540", Evidence: "commit", Open: false,
+		Ranges: []Range{{"", "v0.23.19"}},
+		Fixed:  []string{"v0.23.20"},
+		Source: "until 8de699b29 (v0.23.20), in " +
+			"ziti/ziti.go:makeMoreListeners",
+	},
+	{
+		ID: "waits-a-day", In: "sdk-golang", Issue: "sdk-golang#777", Evidence: "commit", Open: false,
+		Ranges:     []Range{{"v0.22.30", "v1.2.0"}},
+		Fixed:      []string{"v1.2.1"},
+		Introduced: "2024-02-22",
+		Source: "from 36243927c (v0.22.30) to d2e05dc35 (v1.2.1), in " +
+			"ziti/ziti.go:RefreshApiSessionWithBackoff",
+	},
+	{
+		ID: "binds-for-ever", In: "sdk-golang", Issue: "sdk-golang#813", Evidence: "commit", Open: false,
+		Ranges: []Range{{"", "v1.2.7"}},
+		Fixed:  []string{"v1.2.8"},
+		Source: "until 245d0de32 (v1.2.8), in " +
+			"ziti/ziti.go:listenerManager.createSessionWithBackoff",
+	},
+	{
+		ID: "hangs-without-controllers", In: "sdk-golang", Issue: "sdk-golang#817", Evidence: "commit", Open: false,
+		Ranges:     []Range{{"v0.23.23", "v1.2.8"}},
+		Fixed:      []string{"v1.2.9"},
+		Introduced: "2024-04-10",
+		Source: "from 1b312ae (v0.23.23) to 7f9d028 (v1.2.9), in " +
+			"edge-apis/pool.go:ClientTransportPoolRandom.TryTransportForF; with several controllers",
+	},
+	{
+		ID: "ignores-hints", In: "sdk-golang", Issue: "sdk-golang#857", Evidence: "commit", Open: false,
+		Ranges: []Range{{"", "v1.3.1"}},
+		Fixed:  []string{"v1.4.0"},
+		Source: "until ffe7abf11 (v1.4.0), in " +
+			"ziti/ziti.go:listenerManager.run",
+	},
+	{
+		ID: "waits-long", In: "sdk-golang", Issue: "sdk-golang#927", Evidence: "commit", Open: false,
+		Ranges: []Range{{"", "v1.7.0"}},
+		Fixed:  []string{"v1.8.0"},
+		Source: "until 6e3f415 (v1.8.0), in " +
+			"ziti/ziti.go:RefreshApiSessionWithBackoff",
+	},
+	{
+		ID: "counts-channels", In: "sdk-golang", Issue: "sdk-golang#871", Evidence: "commit", Open: false,
+		Ranges: []Range{{"", "v1.4.2"}},
+		Fixed:  []string{"v1.5.0"},
+		Source: "until f02693aca (v1.5.0), in ziti/ziti.go:makeMoreListeners",
+	},
+	{
+		ID: "keeps-unconfirmed", In: "sdk-golang", Issue: "sdk-golang#884", Evidence: "commit", Open: false,
+		Ranges: []Range{{"", "v1.5.1"}},
+		Fixed:  []string{"v1.5.2"},
+		Source: "until 50fc9512d (v1.5.2), in network/listener.go:forward",
+	},
+	{
+		ID: "leaves-late-binds", In: "sdk-golang", Issue: "sdk-golang#883", Evidence: "commit", Open: false,
+		Ranges: []Range{{"", "v1.5.1"}},
+		Fixed:  []string{"v1.5.2"},
+		Source: "until 373aa3416 (v1.5.2), in network/listener.go:AddListener",
+	},
+	{
+		ID: "gives-up-early", In: "sdk-golang", Issue: "sdk-golang#887", Evidence: "commit", Open: false,
+		Ranges:     []Range{{"v1.2.8", "v1.5.1"}},
+		Fixed:      []string{"v1.5.2"},
+		Introduced: "2025-10-01",
+		Source: "from 245d0de32 (v1.2.8) to 39d6eae8f (v1.5.2), in " +
+			"ziti/ziti.go:listenerManager.run",
+	},
+	{
+		ID: "answers-old-way", In: "sdk-golang", Issue: "sdk-golang#902", Evidence: "commit", Open: false,
+		Ranges:     []Range{{"v1.1.0", "v1.5.3"}},
+		Fixed:      []string{"v1.5.4"},
+		Introduced: "2025-04-09",
+		Source: "from d59c480 (v1.1.0) to 98a6423 (v1.5.4), in " +
+			"edge/messages.go:ContentTypeConnInspectResponse",
+	},
+	{
+		ID: "forgets-updates", In: "sdk-golang", Issue: "sdk-golang#1041", Evidence: "commit", Open: false,
+		Ranges: []Range{{"", "v1.8.2"}, {"v1.9.0", "v2.0.0-pre4"}},
+		Fixed:  []string{"v1.8.3", "v2.0.0-pre5"},
+		Source: "until 94e28c6d (v2.0.0-pre5), 0b15300d (v1.8.3), in " +
+			"network/listener.go:multiListener.UpdateCostAndPrecedence",
+	},
+	{
+		ID: "misses-services", In: "ziti-tunnel", Issue: "ziti#170", Evidence: "commit", Open: false,
+		Ranges: []Range{{"", "v0.20.0"}},
+		Fixed:  []string{"v0.20.1"},
+		Source: "until edac1fd8c (v0.20.1), in host.go:runHost",
+	},
+	{
+		ID: "asks-once", In: "ziti-sdk-c", Issue: "ziti-sdk-c#456", Evidence: "commit", Open: false,
+		Ranges:    []Range{{"", "0.30.0"}},
+		Fixed:     []string{"0.30.1"},
+		ReadSince: "0.30.0",
+		Source: "until 9eb0ed5a (0.30.1), in " +
+			"connect.c:connect_get_net_session_cb",
+	},
+	{
+		ID: "keeps-old-channel", In: "ziti-sdk-c", Issue: "ziti-sdk-c#570", Evidence: "commit", Open: false,
+		Ranges:     []Range{{"0.34.0", "0.35.4"}},
+		Fixed:      []string{"0.35.5"},
+		Introduced: "2023-08-28",
+		Source: "from 739064f0 (0.34.0) to 7783c085 (0.35.5), in " +
+			"bind.c:process_bindings",
+	},
+	{
+		ID: "login-hangs", In: "ziti-sdk-c", Issue: "ziti-sdk-c#1117", Evidence: "commit", Open: false,
+		Ranges:     []Range{{"1.10.2", "1.18.4"}},
+		Fixed:      []string{"1.18.5"},
+		Introduced: "2025-12-23",
+		Source: "from 6b3dcc15 (1.10.2) to e8b249d8 (1.18.5), in " +
+			"library/oidc.c:oidc_client_refresh",
+	},
+	{
+		ID: "legacy-login-hangs", In: "ziti-sdk-c", Issue: "ziti-sdk-c#572", Evidence: "text", Open: true,
+		Ranges:     []Range{{"1.10.9", "1.18.7"}},
+		Introduced: "2026-01-30",
+		Source: "since b49d0624 (1.10.9), in " +
+			"legacy_auth.c:legacy_auth_refresh; where controllers have " +
+			"no OIDC",
+	},
+	{
+		ID: "keeps-reset-connection", In: "ziti-sdk-c", Issue: "ziti-sdk-c#990", Evidence: "commit", Open: false,
+		Ranges:     []Range{{"1.1.0", "1.14.3"}},
+		Fixed:      []string{"1.15.0"},
+		Introduced: "2024-06-04",
+		Source: "from 53c54feb (1.1.0) to 7cd27870 (1.15.0), in " +
+			"library/oidc.c:refresh_cb; where controllers have OIDC",
+	},
+	{
+		ID: "drops-unlisted", In: "ziti-sdk-c", Issue: "ziti-sdk-c#861", Evidence: "commit", Open: false,
+		Ranges: []Range{{"", "1.6.2"}},
+		Fixed:  []string{"1.6.3"},
+		Source: "until 45d498f7 (1.6.3), in library/ziti.c:edge_routers_cb",
+	},
+	{
+		ID: "forgets-refused", In: "ziti-sdk-c", Issue: "none", Evidence: "commit", Open: false,
+		Ranges:     []Range{{"1.3.5", "1.6.4"}},
+		Fixed:      []string{"1.6.5"},
+		Introduced: "2025-01-07",
+		Source: "from 06c12486 (1.3.5) to adbf816f (1.6.5), in " +
+			"bind.c:schedule_rebind, bind.c:bind_reply_cb",
+	},
+	{
+		ID: "keeps-token", In: "ziti-sdk-c", Issue: "none", Evidence: "commit", Open: false,
+		Ranges:     []Range{{"1.1.0", "1.10.5"}},
+		Fixed:      []string{"1.10.6"},
+		Introduced: "2024-06-04",
+		Source: "from 53c54feb (1.1.0) to 7014fa7f (1.10.6), in " +
+			"bind.c:get_service_cb, bind.c:bind_reply_cb",
+	},
+	{
+		ID: "switches-login", In: "ziti-sdk-c", Issue: "ziti-sdk-c#1106", Evidence: "commit", Open: false,
+		Ranges:     []Range{{"1.9.19", "1.18.3"}},
+		Fixed:      []string{"1.18.4"},
+		Introduced: "2025-12-06",
+		Source: "from 6d2c4e03 (1.9.19) to cb02fef8 (1.18.4), in " +
+			"library/ziti.c:version_pre_auth_cb; with controllers that " +
+			"announce OIDC and lack it",
+	},
+	{
+		ID: "hosts-twice", In: "ziti-edge-tunnel", Issue: "ziti-tunnel-sdk-c#1024", Evidence: "commit", Open: false,
+		Ranges: []Range{{"", "v1.9.7"}},
+		Fixed:  []string{"v1.9.8"},
+		Source: "until 6641e3aa (v1.9.8), in " +
+			"ziti_tunnel_cbs.c:ziti_sdk_c_on_service",
+	},
+	{
+		ID: "never-returns", In: "ziti-sdk-jvm", Issue: "ziti-sdk-jvm#325", Evidence: "commit", Open: false,
+		Ranges:    []Range{{"", "v0.23.17"}},
+		Fixed:     []string{"v0.23.18"},
+		ReadSince: "v0.23.17",
+		Source: "until 140bdd981 (v0.23.18), in " +
+			"ZitiServerSocketChannel.kt:doBind",
+	},
+	{
+		ID: "forgets-unavailable", In: "ziti-sdk-c", Issue: "ziti-sdk-py#75", Evidence: "text", Open: true,
+		Ranges: []Range{{"", "1.18.7"}},
+		Source: "in every version that was read, in bind.c:get_service_cb",
+	},
+	{
+		ID: "keeps-first-login", In: "ziti-sdk-jvm", Issue: "ziti-sdk-jvm#805", Evidence: "text", Open: true,
+		Ranges:     []Range{{"v0.30.0", "v0.33.1"}},
+		Introduced: "2025-04-29",
+		Source: "since 997e9ec (v0.30.0), in " +
+			"ZitiContextImpl.kt:maintainApiSession; apiSession is not " +
+			"renewed",
+	},
+	{
+		ID: "c-one-router", In: "ziti-sdk-c", Issue: "ziti-sdk-c#443", Evidence: "commit", Open: false,
+		Ranges: []Range{{"", "0.32.8"}},
+		Fixed:  []string{"0.33.0"},
+		Source: "until 40a8a035 (0.33.0), in bind.c:ziti_bind; a listener " +
+			"has one channel",
+	},
+	{
+		ID: "zrok-many-routers", In: "zrok", Issue: "zrok#535", Evidence: "commit", Open: false,
+		Ranges: []Range{{"", "v0.4.22"}},
+		Fixed:  []string{"v0.4.23"},
+		Source: "until c3855fdb (v0.4.23), in proxy/backend.go:NewBackend; " +
+			"MaxConnections: 64",
+	},
+	{
+		ID: "ziti agent cluster restore-from-db", In: "ziti", Issue: "none", Evidence: "text", Open: true,
+		Ranges: []Range{{"v1.4.0", "v2.1.0-pre4"}},
+		Source: "ziti/cmd/agentcli/agent.go",
+	},
+	{
+		ID: "ziti agent controller init-from-db", In: "ziti", Issue: "none", Evidence: "text", Open: false,
+		Ranges: []Range{{"v0.34.0", "v1.3.3"}},
+		Source: "ziti/cmd/agentcli/agent.go",
+	},
+	{
+		ID: "ziti fabric validate router-ert-terminators", In: "ziti", Issue: "none", Evidence: "text", Open: true,
+		Ranges: []Range{{"v1.4.0", "v2.1.0-pre4"}},
+		Source: "ziti/cmd/fabric/validate_router_ert_terminators.go",
+	},
+	{
+		ID: "ziti ops verify network", In: "ziti", Issue: "none", Evidence: "text", Open: true,
+		Ranges: []Range{{"v1.4.0", "v2.1.0-pre4"}},
+		Source: "ziti/cmd/ops/verify/ops_verify_network.go",
+	},
+	{
+		ID: "ziti ops verify-network", In: "ziti", Issue: "none", Evidence: "text", Open: false,
+		Ranges: []Range{{"v1.1.10", "v1.3.3"}},
+		Source: "ziti/cmd/verify/ops_verify_network.go",
+	},
+	{
+		ID: "ha: enabled", In: "ziti", Issue: "none", Evidence: "text", Open: false,
+		Ranges: []Range{{"v0.34.0", "v1.2.2"}},
+		Source: "router/config.go",
+	},
+	{
+		ID: "type: cluster", In: "ziti", Issue: "none", Evidence: "text", Open: true,
+		Ranges: []Range{{"v1.3.0", "v2.1.0-pre4"}},
+		Source: "controller/event/cluster.go",
+	},
+	{
+		ID: "type: connect", In: "ziti", Issue: "none", Evidence: "text", Open: true,
+		Ranges: []Range{{"v1.2.0", "v2.1.0-pre4"}},
+		Source: "controller/event/connect.go",
+	},
+	{
+		ID: "type: fabric.cluster", In: "ziti", Issue: "none", Evidence: "text", Open: false,
+		Ranges: []Range{{"v0.34.0", "v1.2.2"}},
+		Source: "controller/event/cluster.go",
+	},
+	{
+		ID: "type: sdk", In: "ziti", Issue: "none", Evidence: "text", Open: true,
+		Ranges: []Range{{"v1.2.0", "v2.1.0-pre4"}},
+		Source: "controller/event/sdk.go",
+	},
 }
 
 // Releases returns OpenZiti's versions, oldest first. Each row has consecutive versions with the
@@ -1485,421 +1486,421 @@ func Releases() []Release {
 }
 
 // Builds says with which SDKs programs are built, oldest first.
-func Builds() []Build {
-	return []Build{
-		{"ziti-edge-tunnel", "v0.7.6", "ziti-sdk-c", "0.17.4"},
-		{"ziti-edge-tunnel", "v0.7.8", "ziti-sdk-c", "0.17.5"},
-		{"ziti-edge-tunnel", "v0.7.9", "ziti-sdk-c", "0.17.7"},
-		{"ziti-edge-tunnel", "v0.7.10", "ziti-sdk-c", "0.17.8"},
-		{"ziti-edge-tunnel", "v0.7.12", "ziti-sdk-c", "0.17.9"},
-		{"ziti-edge-tunnel", "v0.7.13", "ziti-sdk-c", "0.17.11"},
-		{"ziti-edge-tunnel", "v0.7.14", "ziti-sdk-c", "0.17.13"},
-		{"ziti-edge-tunnel", "v0.7.16", "ziti-sdk-c", "0.17.15"},
-		{"ziti-edge-tunnel", "v0.7.17", "ziti-sdk-c", "0.17.18"},
-		{"ziti-edge-tunnel", "v0.7.18", "ziti-sdk-c", "0.17.20"},
-		{"ziti-edge-tunnel", "v0.7.20", "ziti-sdk-c", "0.18.0"},
-		{"ziti-edge-tunnel", "v0.7.22", "ziti-sdk-c", "0.18.2"},
-		{"ziti-edge-tunnel", "v0.7.24", "ziti-sdk-c", "0.18.4"},
-		{"ziti-edge-tunnel", "v0.7.25", "ziti-sdk-c", "0.18.6"},
-		{"ziti-edge-tunnel", "v0.7.26", "ziti-sdk-c", "0.18.7"},
-		{"ziti-edge-tunnel", "v0.7.27", "ziti-sdk-c", "0.19.2"},
-		{"ziti-edge-tunnel", "v0.7.29", "ziti-sdk-c", "0.19.3"},
-		{"ziti-edge-tunnel", "v0.7.33", "ziti-sdk-c", "0.20.0"},
-		{"ziti-edge-tunnel", "v0.7.34", "ziti-sdk-c", "0.20.2"},
-		{"ziti-edge-tunnel", "v0.8.3", "ziti-sdk-c", "0.20.3"},
-		{"ziti-edge-tunnel", "v0.8.5", "ziti-sdk-c", "0.20.4"},
-		{"ziti-edge-tunnel", "v0.8.6", "ziti-sdk-c", "0.20.5"},
-		{"ziti-edge-tunnel", "v0.8.9", "ziti-sdk-c", "0.20.7"},
-		{"ziti-edge-tunnel", "v0.8.11", "ziti-sdk-c", "0.20.8"},
-		{"ziti-edge-tunnel", "v0.8.12", "ziti-sdk-c", "0.20.9"},
-		{"ziti-edge-tunnel", "v0.8.14", "ziti-sdk-c", "0.20.10"},
-		{"ziti-edge-tunnel", "v0.8.16", "ziti-sdk-c", "0.20.11"},
-		{"ziti-edge-tunnel", "v0.8.17", "ziti-sdk-c", "0.20.12"},
-		{"ziti-edge-tunnel", "v0.8.20", "ziti-sdk-c", "0.20.13"},
-		{"ziti-edge-tunnel", "v0.10.1", "ziti-sdk-c", "0.20.14"},
-		{"ziti-edge-tunnel", "v0.10.5", "ziti-sdk-c", "0.20.15"},
-		{"ziti-edge-tunnel", "v0.11.0", "ziti-sdk-c", "0.20.16"},
-		{"ziti-edge-tunnel", "v0.11.5", "ziti-sdk-c", "0.20.17"},
-		{"ziti-edge-tunnel", "v0.11.7", "ziti-sdk-c", "0.20.20"},
-		{"ziti-edge-tunnel", "v0.11.9", "ziti-sdk-c", "0.20.21"},
-		{"ziti-edge-tunnel", "v0.11.10", "ziti-sdk-c", "0.21.2"},
-		{"ziti-edge-tunnel", "v0.11.11", "ziti-sdk-c", "0.21.3"},
-		{"ziti-edge-tunnel", "v0.13.1", "ziti-sdk-c", "0.21.4"},
-		{"ziti-edge-tunnel", "v0.14.0", "ziti-sdk-c", "0.22.0"},
-		{"ziti-edge-tunnel", "0.15.2", "ziti-sdk-c", "0.22.4"},
-		{"ziti-edge-tunnel", "0.15.3", "ziti-sdk-c", "0.22.5"},
-		{"ziti-edge-tunnel", "v0.15.7", "ziti-sdk-c", "0.23.3"},
-		{"ziti-edge-tunnel", "v0.15.8", "ziti-sdk-c", "0.24.3"},
-		{"ziti-edge-tunnel", "v0.15.9", "ziti-sdk-c", "0.25.2"},
-		{"ziti-edge-tunnel", "v0.15.10", "ziti-sdk-c", "0.25.5"},
-		{"ziti-edge-tunnel", "v0.15.11", "ziti-sdk-c", "0.25.6"},
-		{"ziti-edge-tunnel", "v0.15.13", "ziti-sdk-c", "0.24.3"},
-		{"ziti-edge-tunnel", "v0.15.14", "ziti-sdk-c", "0.26.3"},
-		{"ziti-edge-tunnel", "v0.15.15", "ziti-sdk-c", "0.26.5"},
-		{"ziti-edge-tunnel", "v0.15.16", "ziti-sdk-c", "0.26.6"},
-		{"ziti-edge-tunnel", "v0.15.17", "ziti-sdk-c", "0.26.8"},
-		{"ziti-edge-tunnel", "v0.15.18", "ziti-sdk-c", "0.26.9"},
-		{"ziti-edge-tunnel", "v0.15.20", "ziti-sdk-c", "0.26.10"},
-		{"ziti-edge-tunnel", "v0.15.21", "ziti-sdk-c", "0.26.11"},
-		{"ziti-edge-tunnel", "v0.15.22", "ziti-sdk-c", "0.26.18"},
-		{"ziti-edge-tunnel", "v0.15.23", "ziti-sdk-c", "0.26.22"},
-		{"ziti-edge-tunnel", "v0.15.24", "ziti-sdk-c", "0.26.25"},
-		{"ziti-edge-tunnel", "v0.15.25", "ziti-sdk-c", "0.26.26"},
-		{"ziti-edge-tunnel", "v0.15.26", "ziti-sdk-c", "0.26.29"},
-		{"ziti-edge-tunnel", "v0.16.0", "ziti-sdk-c", "0.22.1"},
-		{"ziti-edge-tunnel", "v0.16.2", "ziti-sdk-c", "0.22.4"},
-		{"ziti-edge-tunnel", "v0.17.0", "ziti-sdk-c", "0.22.5"},
-		{"ziti-edge-tunnel", "v0.17.8", "ziti-sdk-c", "0.23.3"},
-		{"ziti-edge-tunnel", "v0.17.9", "ziti-sdk-c", "0.24.0"},
-		{"ziti-edge-tunnel", "v0.17.10", "ziti-sdk-c", "0.24.2"},
-		{"ziti-edge-tunnel", "v0.17.11", "ziti-sdk-c", "0.24.3"},
-		{"ziti-edge-tunnel", "v0.17.13", "ziti-sdk-c", "0.25.2"},
-		{"ziti-edge-tunnel", "v0.17.14", "ziti-sdk-c", "0.25.3"},
-		{"ziti-edge-tunnel", "v0.17.15", "ziti-sdk-c", "0.26.3"},
-		{"ziti-edge-tunnel", "v0.17.16", "ziti-sdk-c", "0.26.4"},
-		{"ziti-edge-tunnel", "v0.17.17", "ziti-sdk-c", "0.26.7"},
-		{"ziti-edge-tunnel", "v0.17.19", "ziti-sdk-c", "0.26.11"},
-		{"ziti-edge-tunnel", "v0.17.20", "ziti-sdk-c", "0.26.12"},
-		{"ziti-edge-tunnel", "v0.17.21", "ziti-sdk-c", "0.26.15"},
-		{"ziti-edge-tunnel", "v0.17.22", "ziti-sdk-c", "0.26.18"},
-		{"ziti-edge-tunnel", "v0.17.24", "ziti-sdk-c", "0.26.27"},
-		{"ziti-edge-tunnel", "v0.17.25", "ziti-sdk-c", "0.26.29"},
-		{"ziti-edge-tunnel", "v0.17.27", "ziti-sdk-c", "0.27.2"},
-		{"ziti-edge-tunnel", "v0.17.33", "ziti-sdk-c", "0.27.4"},
-		{"ziti-edge-tunnel", "v0.17.35", "ziti-sdk-c", "0.27.6"},
-		{"ziti-edge-tunnel", "v0.17.36", "ziti-sdk-c", "0.27.7"},
-		{"ziti-edge-tunnel", "v0.18.0", "ziti-sdk-c", "0.27.3"},
-		{"ziti-edge-tunnel", "v0.18.1", "ziti-sdk-c", "0.27.4"},
-		{"ziti-edge-tunnel", "v0.18.3", "ziti-sdk-c", "0.27.6"},
-		{"ziti-edge-tunnel", "v0.18.5", "ziti-sdk-c", "0.27.9"},
-		{"ziti-edge-tunnel", "v0.18.6", "ziti-sdk-c", "0.27.10"},
-		{"ziti-edge-tunnel", "v0.18.7", "ziti-sdk-c", "0.27.11"},
-		{"ziti-edge-tunnel", "v0.18.8", "ziti-sdk-c", "0.27.12"},
-		{"ziti-edge-tunnel", "v0.18.9", "ziti-sdk-c", "0.27.13"},
-		{"ziti-edge-tunnel", "v0.18.11", "ziti-sdk-c", "0.28.8"},
-		{"ziti-edge-tunnel", "v0.18.12", "ziti-sdk-c", "0.28.9"},
-		{"ziti-edge-tunnel", "v0.18.16", "ziti-sdk-c", "0.28.10"},
-		{"ziti-edge-tunnel", "v0.18.17", "ziti-sdk-c", "0.28.13"},
-		{"ziti-edge-tunnel", "v0.19.0", "ziti-sdk-c", "0.29.1"},
-		{"ziti-edge-tunnel", "v0.19.2", "ziti-sdk-c", "0.29.2"},
-		{"ziti-edge-tunnel", "v0.19.6", "ziti-sdk-c", "0.29.3"},
-		{"ziti-edge-tunnel", "v0.19.7", "ziti-sdk-c", "0.29.4"},
-		{"ziti-edge-tunnel", "v0.19.10", "ziti-sdk-c", "0.29.7"},
-		{"ziti-edge-tunnel", "v0.20.0", "ziti-sdk-c", "0.30.0"},
-		{"ziti-edge-tunnel", "v0.20.1", "ziti-sdk-c", "0.30.1"},
-		{"ziti-edge-tunnel", "v0.20.4", "ziti-sdk-c", "0.30.2"},
-		{"ziti-edge-tunnel", "v0.20.7", "ziti-sdk-c", "0.30.4"},
-		{"ziti-edge-tunnel", "v0.20.9", "ziti-sdk-c", "0.30.8"},
-		{"ziti-edge-tunnel", "v0.20.18", "ziti-sdk-c", "0.30.9"},
-		{"ziti-edge-tunnel", "v0.20.19", "ziti-sdk-c", "0.31.0"},
-		{"ziti-edge-tunnel", "v0.20.21", "ziti-sdk-c", "0.31.2"},
-		{"ziti-edge-tunnel", "v0.20.23", "ziti-sdk-c", "0.31.4"},
-		{"ziti-edge-tunnel", "v0.21.0", "ziti-sdk-c", "0.31.5"},
-		{"ziti-edge-tunnel", "v0.21.4", "ziti-sdk-c", "0.32.6"},
-		{"ziti-edge-tunnel", "v0.21.5", "ziti-sdk-c", "0.32.8"},
-		{"ziti-edge-tunnel", "v0.21.6", "ziti-sdk-c", "0.33.0"},
-		{"ziti-edge-tunnel", "v0.22.0", "ziti-sdk-c", "0.33.2"},
-		{"ziti-edge-tunnel", "v0.22.4", "ziti-sdk-c", "0.33.4"},
-		{"ziti-edge-tunnel", "v0.22.8", "ziti-sdk-c", "0.34.1"},
-		{"ziti-edge-tunnel", "v0.22.9", "ziti-sdk-c", "0.34.3"},
-		{"ziti-edge-tunnel", "v0.22.11", "ziti-sdk-c", "0.35.2"},
-		{"ziti-edge-tunnel", "v0.22.12", "ziti-sdk-c", "0.35.4"},
-		{"ziti-edge-tunnel", "v0.22.13", "ziti-sdk-c", "0.35.5"},
-		{"ziti-edge-tunnel", "v0.22.14", "ziti-sdk-c", "0.35.6"},
-		{"ziti-edge-tunnel", "v0.22.16", "ziti-sdk-c", "0.35.8"},
-		{"ziti-edge-tunnel", "v0.22.17", "ziti-sdk-c", "0.35.11"},
-		{"ziti-edge-tunnel", "v0.22.18", "ziti-sdk-c", "0.35.12"},
-		{"ziti-edge-tunnel", "v0.22.21", "ziti-sdk-c", "0.36.5"},
-		{"ziti-edge-tunnel", "v0.22.23", "ziti-sdk-c", "0.36.6"},
-		{"ziti-edge-tunnel", "v0.22.24", "ziti-sdk-c", "0.36.7"},
-		{"ziti-edge-tunnel", "v0.22.26", "ziti-sdk-c", "0.36.9"},
-		{"ziti-edge-tunnel", "v0.22.29", "ziti-sdk-c", "0.36.11"},
-		{"ziti-edge-tunnel", "v0.22.31", "ziti-sdk-c", "1.0.2"},
-		{"ziti-edge-tunnel", "v0.22.32", "ziti-sdk-c", "1.0.4"},
-		{"ziti-edge-tunnel", "v1.0.5", "ziti-sdk-c", "1.0.5"},
-		{"ziti-edge-tunnel", "v1.0.7", "ziti-sdk-c", "1.0.6"},
-		{"ziti-edge-tunnel", "v1.1.0", "ziti-sdk-c", "1.0.7"},
-		{"ziti-edge-tunnel", "v1.1.2", "ziti-sdk-c", "1.0.8"},
-		{"ziti-edge-tunnel", "v1.1.3", "ziti-sdk-c", "1.0.9"},
-		{"ziti-edge-tunnel", "v1.1.5", "ziti-sdk-c", "1.0.12"},
-		{"ziti-edge-tunnel", "v1.2.0", "ziti-sdk-c", "1.1.0"},
-		{"ziti-edge-tunnel", "v1.2.1", "ziti-sdk-c", "1.1.1"},
-		{"ziti-edge-tunnel", "v1.2.2", "ziti-sdk-c", "1.1.2"},
-		{"ziti-edge-tunnel", "v1.2.3", "ziti-sdk-c", "1.1.3"},
-		{"ziti-edge-tunnel", "v1.2.4", "ziti-sdk-c", "1.1.4"},
-		{"ziti-edge-tunnel", "v1.2.5", "ziti-sdk-c", "1.1.5"},
-		{"ziti-edge-tunnel", "v1.2.7", "ziti-sdk-c", "1.2.0"},
-		{"ziti-edge-tunnel", "v1.2.8", "ziti-sdk-c", "1.2.1"},
-		{"ziti-edge-tunnel", "v1.3.0", "ziti-sdk-c", "1.3.2"},
-		{"ziti-edge-tunnel", "v1.3.4", "ziti-sdk-c", "1.3.3"},
-		{"ziti-edge-tunnel", "v1.3.5", "ziti-sdk-c", "1.3.4"},
-		{"ziti-edge-tunnel", "v1.3.6", "ziti-sdk-c", "1.3.5"},
-		{"ziti-edge-tunnel", "v1.3.8", "ziti-sdk-c", "1.3.6"},
-		{"ziti-edge-tunnel", "v1.3.9", "ziti-sdk-c", "1.3.7"},
-		{"ziti-edge-tunnel", "v1.4.1", "ziti-sdk-c", "1.4.0"},
-		{"ziti-edge-tunnel", "v1.4.2", "ziti-sdk-c", "1.4.1"},
-		{"ziti-edge-tunnel", "v1.4.3", "ziti-sdk-c", "1.4.2"},
-		{"ziti-edge-tunnel", "v1.4.4", "ziti-sdk-c", "1.4.3"},
-		{"ziti-edge-tunnel", "v1.4.5", "ziti-sdk-c", "1.4.4"},
-		{"ziti-edge-tunnel", "v1.5.0", "ziti-sdk-c", "1.5.0"},
-		{"ziti-edge-tunnel", "v1.5.2", "ziti-sdk-c", "1.5.1"},
-		{"ziti-edge-tunnel", "v1.5.3", "ziti-sdk-c", "1.5.3"},
-		{"ziti-edge-tunnel", "v1.5.4", "ziti-sdk-c", "1.5.4"},
-		{"ziti-edge-tunnel", "v1.5.5", "ziti-sdk-c", "1.5.6"},
-		{"ziti-edge-tunnel", "v1.5.6", "ziti-sdk-c", "1.5.7"},
-		{"ziti-edge-tunnel", "v1.5.8", "ziti-sdk-c", "1.5.9"},
-		{"ziti-edge-tunnel", "v1.5.10", "ziti-sdk-c", "1.5.10"},
-		{"ziti-edge-tunnel", "v1.5.11", "ziti-sdk-c", "1.5.11"},
-		{"ziti-edge-tunnel", "v1.5.12", "ziti-sdk-c", "1.6.1"},
-		{"ziti-edge-tunnel", "v1.6.0", "ziti-sdk-c", "1.6.5"},
-		{"ziti-edge-tunnel", "v1.6.1", "ziti-sdk-c", "1.6.6"},
-		{"ziti-edge-tunnel", "v1.7.0", "ziti-sdk-c", "1.7.3"},
-		{"ziti-edge-tunnel", "v1.7.1", "ziti-sdk-c", "1.7.4"},
-		{"ziti-edge-tunnel", "v1.7.4", "ziti-sdk-c", "1.7.9"},
-		{"ziti-edge-tunnel", "v1.7.5", "ziti-sdk-c", "1.7.10"},
-		{"ziti-edge-tunnel", "v1.7.7", "ziti-sdk-c", "1.7.11"},
-		{"ziti-edge-tunnel", "v1.7.11", "ziti-sdk-c", "1.8.3"},
-		{"ziti-edge-tunnel", "v1.7.12", "ziti-sdk-c", "1.8.5"},
-		{"ziti-edge-tunnel", "v1.7.13", "ziti-sdk-c", "1.9.2"},
-		{"ziti-edge-tunnel", "v1.7.14", "ziti-sdk-c", "1.9.3"},
-		{"ziti-edge-tunnel", "v1.7.15", "ziti-sdk-c", "1.9.7"},
-		{"ziti-edge-tunnel", "v1.7.16", "ziti-sdk-c", "1.9.8"},
-		{"ziti-edge-tunnel", "v1.7.17", "ziti-sdk-c", "1.9.9"},
-		{"ziti-edge-tunnel", "v1.7.18", "ziti-sdk-c", "1.9.10"},
-		{"ziti-edge-tunnel", "v1.7.19", "ziti-sdk-c", "1.9.11"},
-		{"ziti-edge-tunnel", "v1.9.0", "ziti-sdk-c", "1.9.12"},
-		{"ziti-edge-tunnel", "v1.9.1", "ziti-sdk-c", "1.9.13"},
-		{"ziti-edge-tunnel", "v1.9.2", "ziti-sdk-c", "1.9.14"},
-		{"ziti-edge-tunnel", "v1.9.3", "ziti-sdk-c", "1.9.15"},
-		{"ziti-edge-tunnel", "v1.9.4", "ziti-sdk-c", "1.9.16"},
-		{"ziti-edge-tunnel", "v1.9.6", "ziti-sdk-c", "1.9.17"},
-		{"ziti-edge-tunnel", "v1.9.7", "ziti-sdk-c", "1.9.19"},
-		{"ziti-edge-tunnel", "v1.9.8", "ziti-sdk-c", "1.9.20"},
-		{"ziti-edge-tunnel", "v1.9.9", "ziti-sdk-c", "1.9.21"},
-		{"ziti-edge-tunnel", "v1.9.10", "ziti-sdk-c", "1.9.22"},
-		{"ziti-edge-tunnel", "v1.10.0", "ziti-sdk-c", "1.10.0"},
-		{"ziti-edge-tunnel", "v1.10.1", "ziti-sdk-c", "1.10.1"},
-		{"ziti-edge-tunnel", "v1.10.2", "ziti-sdk-c", "1.10.2"},
-		{"ziti-edge-tunnel", "v1.10.3", "ziti-sdk-c", "1.10.4"},
-		{"ziti-edge-tunnel", "v1.10.4", "ziti-sdk-c", "1.10.5"},
-		{"ziti-edge-tunnel", "v1.10.5", "ziti-sdk-c", "1.10.6"},
-		{"ziti-edge-tunnel", "v1.10.6", "ziti-sdk-c", "1.10.7"},
-		{"ziti-edge-tunnel", "v1.10.7", "ziti-sdk-c", "1.10.8"},
-		{"ziti-edge-tunnel", "v1.10.9", "ziti-sdk-c", "1.10.9"},
-		{"ziti-edge-tunnel", "v1.10.10", "ziti-sdk-c", "1.10.10"},
-		{"ziti-edge-tunnel", "v1.11.0", "ziti-sdk-c", "1.11.2"},
-		{"ziti-edge-tunnel", "v1.11.1", "ziti-sdk-c", "1.11.4"},
-		{"ziti-edge-tunnel", "v1.11.2", "ziti-sdk-c", "1.11.7"},
-		{"ziti-edge-tunnel", "v1.11.3", "ziti-sdk-c", "1.14.3"},
-		{"ziti-edge-tunnel", "v1.11.4", "ziti-sdk-c", "1.11.8"},
-		{"ziti-edge-tunnel", "v1.12.0", "ziti-sdk-c", "1.13.0"},
-		{"ziti-edge-tunnel", "v1.12.1", "ziti-sdk-c", "1.11.9"},
-		{"ziti-edge-tunnel", "v1.14.1", "ziti-sdk-c", "1.14.1"},
-		{"ziti-edge-tunnel", "v1.14.3", "ziti-sdk-c", "1.14.2"},
-		{"ziti-edge-tunnel", "v1.14.4", "ziti-sdk-c", "1.14.3"},
-		{"ziti-edge-tunnel", "v1.15.0", "ziti-sdk-c", "1.15.0"},
-		{"ziti-edge-tunnel", "v1.15.2", "ziti-sdk-c", "1.15.1"},
-		{"ziti-edge-tunnel", "v1.16.0", "ziti-sdk-c", "1.16.0"},
-		{"ziti-edge-tunnel", "v1.17.0", "ziti-sdk-c", "1.17.0"},
-		{"ziti-edge-tunnel", "v1.17.1", "ziti-sdk-c", "1.17.1"},
-		{"ziti-edge-tunnel", "v1.18.0", "ziti-sdk-c", "1.18.0"},
-		{"ziti-edge-tunnel", "v1.18.1", "ziti-sdk-c", "1.18.1"},
-		{"ziti-edge-tunnel", "v1.18.3", "ziti-sdk-c", "1.18.3"},
-		{"ziti-edge-tunnel", "v1.18.5", "ziti-sdk-c", "1.18.4"},
-		{"ziti-edge-tunnel", "v1.18.6", "ziti-sdk-c", "1.18.5"},
-		{"ziti-edge-tunnel", "v1.18.7", "ziti-sdk-c", "1.18.7"},
-		{"ziti-sdk-py", "v0.2.0", "ziti-sdk-c", "0.28.2"},
-		{"ziti-sdk-py", "v0.4.0", "ziti-sdk-c", "0.28.3"},
-		{"ziti-sdk-py", "v0.4.1", "ziti-sdk-c", "0.28.4"},
-		{"ziti-sdk-py", "v0.5.0", "ziti-sdk-c", "0.28.7"},
-		{"ziti-sdk-py", "v0.5.3", "ziti-sdk-c", "0.29.3"},
-		{"ziti-sdk-py", "v0.7.0", "ziti-sdk-c", "0.29.6"},
-		{"ziti-sdk-py", "v0.7.1", "ziti-sdk-c", "0.29.7"},
-		{"ziti-sdk-py", "v0.7.2", "ziti-sdk-c", "0.30.0"},
-		{"ziti-sdk-py", "v0.7.3", "ziti-sdk-c", "0.30.1"},
-		{"ziti-sdk-py", "v0.7.4", "ziti-sdk-c", "0.30.4"},
-		{"ziti-sdk-py", "v0.7.5", "ziti-sdk-c", "0.30.8"},
-		{"ziti-sdk-py", "v0.7.6", "ziti-sdk-c", "0.31.5"},
-		{"ziti-sdk-py", "v0.7.7", "ziti-sdk-c", "0.32.2"},
-		{"ziti-sdk-py", "v0.8.0", "ziti-sdk-c", "0.34.4"},
-		{"ziti-sdk-py", "v0.8.1", "ziti-sdk-c", "0.35.1"},
-		{"ziti-sdk-py", "v1.0.0", "ziti-sdk-c", "1.0.11"},
-		{"ziti-sdk-py", "v1.1.0", "ziti-sdk-c", "1.7.2"},
-		{"ziti-sdk-py", "v1.2.0", "ziti-sdk-c", "1.7.8"},
-		{"ziti-sdk-py", "v1.3.0", "ziti-sdk-c", "1.8.1"},
-		{"ziti-sdk-py", "v1.3.1", "ziti-sdk-c", "1.8.3"},
-		{"ziti-sdk-py", "v1.4.0", "ziti-sdk-c", "1.9.1"},
-		{"ziti-sdk-py", "v1.5.0", "ziti-sdk-c", "1.9.16"},
-		{"ziti-sdk-py", "v1.6.0", "ziti-sdk-c", "1.10.9"},
-		{"ziti-sdk-py", "v1.7.0", "ziti-sdk-c", "1.18.0"},
-		{"ziti-tunnel", "v0.14.4", "sdk-golang", "v0.11.40"},
-		{"ziti-tunnel", "v0.14.5", "sdk-golang", "v0.11.42"},
-		{"ziti-tunnel", "v0.14.11", "sdk-golang", "v0.12.2"},
-		{"ziti-tunnel", "v0.15.0", "sdk-golang", "v0.13.16"},
-		{"ziti-tunnel", "v0.15.1", "sdk-golang", "v0.13.20"},
-		{"ziti-tunnel", "v0.15.2", "sdk-golang", "v0.13.21"},
-		{"ziti-tunnel", "v0.16.0", "sdk-golang", "v0.13.30"},
-		{"ziti-tunnel", "v0.16.1", "sdk-golang", "v0.13.36"},
-		{"ziti-tunnel", "v0.16.2", "sdk-golang", "v0.13.40"},
-		{"ziti-tunnel", "v0.16.3", "sdk-golang", "v0.13.49"},
-		{"ziti-tunnel", "v0.16.4", "sdk-golang", "v0.13.52"},
-		{"ziti-tunnel", "v0.16.5", "sdk-golang", "v0.13.55"},
-		{"ziti-tunnel", "v0.17.0", "sdk-golang", "v0.14.3"},
-		{"ziti-tunnel", "v0.17.1", "sdk-golang", "v0.14.5"},
-		{"ziti-tunnel", "v0.17.3", "sdk-golang", "v0.14.6"},
-		{"ziti-tunnel", "v0.17.4", "sdk-golang", "v0.14.10"},
-		{"ziti-tunnel", "v0.17.5", "sdk-golang", "v0.15.0"},
-		{"ziti-tunnel", "v0.17.6", "sdk-golang", "v0.15.8"},
-		{"ziti-tunnel", "v0.17.8", "sdk-golang", "v0.15.9"},
-		{"ziti-tunnel", "v0.18.0", "sdk-golang", "v0.15.2"},
-		{"ziti-tunnel", "v0.18.2", "sdk-golang", "v0.15.3"},
-		{"ziti-tunnel", "v0.18.3", "sdk-golang", "v0.15.9"},
-		{"ziti-tunnel", "v0.18.4", "sdk-golang", "v0.15.10"},
-		{"ziti-tunnel", "v0.18.5", "sdk-golang", "v0.15.12"},
-		{"ziti-tunnel", "v0.18.7", "sdk-golang", "v0.15.13"},
-		{"ziti-tunnel", "v0.19.0", "sdk-golang", "v0.15.15"},
-		{"ziti-tunnel", "v0.19.4", "sdk-golang", "v0.15.20"},
-		{"ziti-tunnel", "v0.19.5", "sdk-golang", "v0.15.21"},
-		{"ziti-tunnel", "v0.19.7", "sdk-golang", "v0.15.25"},
-		{"ziti-tunnel", "v0.19.8", "sdk-golang", "v0.15.31"},
-		{"ziti-tunnel", "v0.19.9", "sdk-golang", "v0.15.36"},
-		{"ziti-tunnel", "v0.19.10", "sdk-golang", "v0.15.38"},
-		{"ziti-tunnel", "v0.19.11", "sdk-golang", "v0.15.40"},
-		{"ziti-tunnel", "v0.19.12", "sdk-golang", "v0.15.43"},
-		{"ziti-tunnel", "v0.19.13", "sdk-golang", "v0.15.45"},
-		{"ziti-tunnel", "v0.20.0", "sdk-golang", "v0.15.47"},
-		{"ziti-tunnel", "v0.20.1", "sdk-golang", "v0.15.49"},
-		{"ziti-tunnel", "v0.20.3", "sdk-golang", "v0.15.50"},
-		{"ziti-tunnel", "v0.20.7", "sdk-golang", "v0.15.51"},
-		{"ziti-tunnel", "v0.20.9", "sdk-golang", "v0.15.53"},
-		{"ziti-tunnel", "v0.20.10", "sdk-golang", "v0.15.57"},
-		{"ziti-tunnel", "v0.20.11", "sdk-golang", "v0.15.59"},
-		{"ziti-tunnel", "v0.20.12", "sdk-golang", "v0.15.61"},
-		{"ziti-tunnel", "v0.20.13", "sdk-golang", "v0.15.65"},
-		{"ziti-tunnel", "v0.20.14", "sdk-golang", "v0.15.66"},
-		{"ziti-tunnel", "v0.21.0", "sdk-golang", "v0.15.72"},
-		{"ziti-tunnel", "v0.22.0", "sdk-golang", "v0.15.80"},
-		{"ziti-tunnel", "v0.22.1", "sdk-golang", "v0.15.86"},
-		{"ziti-tunnel", "v0.22.2", "sdk-golang", "v0.15.90"},
-		{"ziti-tunnel", "v0.22.3", "sdk-golang", "v0.15.91"},
-		{"ziti-tunnel", "v0.22.4", "sdk-golang", "v0.15.94"},
-		{"ziti-tunnel", "v0.22.5", "sdk-golang", "v0.15.96"},
-		{"ziti-tunnel", "v0.22.6", "sdk-golang", "v0.15.107"},
-		{"ziti-tunnel", "v0.22.7", "sdk-golang", "v0.15.110"},
-		{"ziti-tunnel", "v0.22.8", "sdk-golang", "v0.15.112"},
-		{"ziti-tunnel", "v0.22.11", "sdk-golang", "v0.15.113"},
-		{"ziti-tunnel", "v0.23.0", "sdk-golang", "v0.15.114"},
-		{"ziti-tunnel", "v0.23.1", "sdk-golang", "v0.15.116"},
-		{"ziti-tunnel", "v0.24.1", "sdk-golang", "v0.15.117"},
-		{"ziti-tunnel", "v0.24.2", "sdk-golang", "v0.15.122"},
-		{"ziti-tunnel", "v0.24.3", "sdk-golang", "v0.15.125"},
-		{"ziti-tunnel", "v0.24.4", "sdk-golang", "v0.15.131"},
-		{"ziti-tunnel", "v0.24.5", "sdk-golang", "v0.16.0"},
-		{"ziti-tunnel", "v0.24.6", "sdk-golang", "v0.16.1"},
-		{"ziti-tunnel", "v0.24.7", "sdk-golang", "v0.16.2"},
-		{"ziti-tunnel", "v0.24.8", "sdk-golang", "v0.16.3"},
-		{"ziti-tunnel", "v0.24.10", "sdk-golang", "v0.16.8"},
-		{"ziti-tunnel", "v0.24.12", "sdk-golang", "v0.16.9"},
-		{"ziti-tunnel", "v0.24.13", "sdk-golang", "v0.16.14"},
-		{"ziti-tunnel", "v0.25.0", "sdk-golang", "v0.16.20"},
-		{"ziti-tunnel", "v0.25.3", "sdk-golang", "v0.16.27"},
-		{"ziti-tunnel", "v0.25.4", "sdk-golang", "v0.16.41"},
-		{"ziti-tunnel", "v0.25.5", "sdk-golang", "v0.16.55"},
-		{"ziti-tunnel", "v0.25.7", "sdk-golang", "v0.16.68"},
-		{"ziti-tunnel", "v0.25.9", "sdk-golang", "v0.16.69"},
-		{"ziti-tunnel", "v0.25.10", "sdk-golang", "v0.16.70"},
-		{"ziti-tunnel", "v0.25.11", "sdk-golang", "v0.16.77"},
-		{"ziti-tunnel", "v0.26.0", "sdk-golang", "v0.16.97"},
-		{"ziti-tunnel", "v0.26.1", "sdk-golang", "v0.16.98"},
-		{"ziti-tunnel", "v0.26.2", "sdk-golang", "v0.16.99"},
-		{"ziti-tunnel", "v0.26.3", "sdk-golang", "v0.16.102"},
-		{"ziti-tunnel", "v0.26.4", "sdk-golang", "v0.16.104"},
-		{"ziti-tunnel", "v0.26.6", "sdk-golang", "v0.16.119"},
-		{"ziti-tunnel", "v0.26.8", "sdk-golang", "v0.16.121"},
-		{"ziti-tunnel", "v0.26.9", "sdk-golang", "v0.16.129"},
-		{"ziti-tunnel", "v0.26.10", "sdk-golang", "v0.16.135"},
-		{"ziti-tunnel", "v0.26.11", "sdk-golang", "v0.16.146"},
-		{"ziti-tunnel", "v0.27.0", "sdk-golang", "v0.18.19"},
-		{"ziti-tunnel", "v0.27.2", "sdk-golang", "v0.18.21"},
-		{"ziti-tunnel", "v0.27.3", "sdk-golang", "v0.18.26"},
-		{"ziti-tunnel", "v0.27.4", "sdk-golang", "v0.18.27"},
-		{"ziti-tunnel", "v0.27.5", "sdk-golang", "v0.18.28"},
-		{"ziti-tunnel", "v0.27.6", "sdk-golang", "v0.18.76"},
-		{"ziti-tunnel", "v0.28.0", "sdk-golang", "v0.20.51"},
-		{"ziti-tunnel", "v0.28.1", "sdk-golang", "v0.20.58"},
-		{"ziti-tunnel", "v0.28.2", "sdk-golang", "v0.20.67"},
-		{"ziti-tunnel", "v0.29.0", "sdk-golang", "v0.20.78"},
-		{"ziti-tunnel", "v0.30.0", "sdk-golang", "v0.20.90"},
-		{"ziti-tunnel", "v0.30.2", "sdk-golang", "v0.20.101"},
-		{"ziti-tunnel", "v0.30.4", "sdk-golang", "v0.20.116"},
-		{"ziti-tunnel", "v0.30.5", "sdk-golang", "v0.20.122"},
-		{"ziti-tunnel", "v0.31.0", "sdk-golang", "v0.20.129"},
-		{"ziti-tunnel", "v0.31.1", "sdk-golang", "v0.20.139"},
-		{"ziti-tunnel", "v0.31.3", "sdk-golang", "v0.21.2"},
-		{"ziti-tunnel", "v0.31.4", "sdk-golang", "v0.22.0"},
-		{"ziti-tunnel", "v0.32.0", "sdk-golang", "v0.22.17"},
-		{"ziti-tunnel", "v0.32.1", "sdk-golang", "v0.22.21"},
-		{"ziti-tunnel", "v0.32.2", "sdk-golang", "v0.22.28"},
-		{"ziti-tunnel", "v0.34.0", "sdk-golang", "v0.23.14"},
-		{"ziti-tunnel", "v0.34.2", "sdk-golang", "v0.23.15"},
-		{"ziti-tunnel", "v0.34.3", "sdk-golang", "v0.23.19"},
-		{"ziti-tunnel", "v1.1.0", "sdk-golang", "v0.23.27"},
-		{"ziti-tunnel", "v1.1.1", "sdk-golang", "v0.23.32"},
-		{"ziti-tunnel", "v1.1.2", "sdk-golang", "v0.23.35"},
-		{"ziti-tunnel", "v1.1.3", "sdk-golang", "v0.23.37"},
-		{"ziti-tunnel", "v1.1.4", "sdk-golang", "v0.23.38"},
-		{"ziti-tunnel", "v1.1.8", "sdk-golang", "v0.23.39"},
-		{"ziti-tunnel", "v1.1.9", "sdk-golang", "v0.23.40"},
-		{"ziti-tunnel", "v1.1.12", "sdk-golang", "v0.23.42"},
-		{"ziti-tunnel", "v1.1.15", "sdk-golang", "v0.23.43"},
-		{"ziti-tunnel", "v1.2.0", "sdk-golang", "v0.23.44"},
-		{"ziti-tunnel", "v1.4.0", "sdk-golang", "v0.24.1"},
-		{"ziti-tunnel", "v1.5.0", "sdk-golang", "v0.25.0"},
-		{"ziti-tunnel", "v1.5.1", "sdk-golang", "v0.25.1"},
-		{"ziti-tunnel", "v1.6.0", "sdk-golang", "v1.1.0"},
-		{"ziti-tunnel", "v1.6.2", "sdk-golang", "v1.1.1"},
-		{"ziti-tunnel", "v1.6.3", "sdk-golang", "v1.1.2"},
-		{"ziti-tunnel", "v1.6.6", "sdk-golang", "v1.2.1"},
-		{"ziti-tunnel", "v1.6.7", "sdk-golang", "v1.2.2"},
-		{"ziti-tunnel", "v1.6.8", "sdk-golang", "v1.2.3"},
-		{"ziti-tunnel", "v1.6.9", "sdk-golang", "v1.2.4"},
-		{"ziti-tunnel", "v1.6.14", "sdk-golang", "v1.2.4-patch1"},
-		{"ziti-tunnel", "v1.6.16", "sdk-golang", "v1.6.0"},
-		{"ziti-tunnel", "v1.6.21", "sdk-golang", "v1.8.2"},
-		{"ziti-tunnel", "v1.6.23", "sdk-golang", "v1.8.4"},
-		{"ziti-tunnel", "v1.7.0", "sdk-golang", "v1.2.10"},
-		{"ziti-tunnel", "v1.8.0-pre1", "sdk-golang", "v1.3.0"},
-		{"ziti-tunnel", "v1.8.0-pre4", "sdk-golang", "v1.3.1"},
-		{"ziti-tunnel", "v2.0.0-pre1", "sdk-golang", "v1.4.2"},
-		{"ziti-tunnel", "v2.0.0-pre3", "sdk-golang", "v1.5.1"},
-		{"ziti-tunnel", "v2.0.0-pre4", "sdk-golang", "v1.5.3"},
-		{"ziti-tunnel", "v2.0.0-pre7", "sdk-golang", "v1.5.4"},
-		{"ziti-tunnel", "v2.0.0-pre8", "sdk-golang", "v1.6.0"},
-		{"ziti-tunnel", "v2.0.0-pre11", "sdk-golang", "v1.7.0"},
-		{"ziti-tunnel", "v2.0.6", "sdk-golang", "v1.8.2"},
-		{"ziti-tunnel", "v2.0.9", "sdk-golang", "v1.8.4"},
-		{"ziti-tunnel", "v2.1.0-pre1", "sdk-golang", "v2.0.0-pre3"},
-		{"ziti-tunnel", "v2.1.0-pre2", "sdk-golang", "v2.0.0-pre4"},
-		{"ziti-tunnel", "v2.1.0-pre3", "sdk-golang", "v2.0.0-pre6"},
-		{"zrok", "v0.2.0", "sdk-golang", "v0.16.125"},
-		{"zrok", "v0.3.4", "sdk-golang", "v0.18.61"},
-		{"zrok", "v0.4.0-rc2", "sdk-golang", "v0.20.48"},
-		{"zrok", "v0.4.0-rc10", "sdk-golang", "v0.20.67"},
-		{"zrok", "v0.4.5", "sdk-golang", "v0.20.92"},
-		{"zrok", "v0.4.19", "sdk-golang", "v0.20.145"},
-		{"zrok", "v0.4.20", "sdk-golang", "v0.21.2"},
-		{"zrok", "v0.4.21", "sdk-golang", "v0.22.6"},
-		{"zrok", "v0.4.24", "sdk-golang", "v0.22.28"},
-		{"zrok", "v0.4.25", "sdk-golang", "v0.22.29"},
-		{"zrok", "v0.4.27", "sdk-golang", "v0.23.22"},
-		{"zrok", "v0.4.39", "sdk-golang", "v0.23.40"},
-		{"zrok", "v0.4.43", "sdk-golang", "v0.23.44"},
-		{"zrok", "v1.0.3", "sdk-golang", "v0.24.0"},
-		{"zrok", "v1.0.4", "sdk-golang", "v1.1.0"},
-		{"zrok", "v1.0.8", "sdk-golang", "v1.2.1"},
-		{"zrok", "v1.1.3", "sdk-golang", "v1.2.3"},
-		{"zrok", "v1.1.8", "sdk-golang", "v1.2.8"},
-	}
+func Builds() []Build { return builds }
+
+var builds = []Build{ //tidy:ok constant table
+	{"ziti-edge-tunnel", "v0.7.6", "ziti-sdk-c", "0.17.4"},
+	{"ziti-edge-tunnel", "v0.7.8", "ziti-sdk-c", "0.17.5"},
+	{"ziti-edge-tunnel", "v0.7.9", "ziti-sdk-c", "0.17.7"},
+	{"ziti-edge-tunnel", "v0.7.10", "ziti-sdk-c", "0.17.8"},
+	{"ziti-edge-tunnel", "v0.7.12", "ziti-sdk-c", "0.17.9"},
+	{"ziti-edge-tunnel", "v0.7.13", "ziti-sdk-c", "0.17.11"},
+	{"ziti-edge-tunnel", "v0.7.14", "ziti-sdk-c", "0.17.13"},
+	{"ziti-edge-tunnel", "v0.7.16", "ziti-sdk-c", "0.17.15"},
+	{"ziti-edge-tunnel", "v0.7.17", "ziti-sdk-c", "0.17.18"},
+	{"ziti-edge-tunnel", "v0.7.18", "ziti-sdk-c", "0.17.20"},
+	{"ziti-edge-tunnel", "v0.7.20", "ziti-sdk-c", "0.18.0"},
+	{"ziti-edge-tunnel", "v0.7.22", "ziti-sdk-c", "0.18.2"},
+	{"ziti-edge-tunnel", "v0.7.24", "ziti-sdk-c", "0.18.4"},
+	{"ziti-edge-tunnel", "v0.7.25", "ziti-sdk-c", "0.18.6"},
+	{"ziti-edge-tunnel", "v0.7.26", "ziti-sdk-c", "0.18.7"},
+	{"ziti-edge-tunnel", "v0.7.27", "ziti-sdk-c", "0.19.2"},
+	{"ziti-edge-tunnel", "v0.7.29", "ziti-sdk-c", "0.19.3"},
+	{"ziti-edge-tunnel", "v0.7.33", "ziti-sdk-c", "0.20.0"},
+	{"ziti-edge-tunnel", "v0.7.34", "ziti-sdk-c", "0.20.2"},
+	{"ziti-edge-tunnel", "v0.8.3", "ziti-sdk-c", "0.20.3"},
+	{"ziti-edge-tunnel", "v0.8.5", "ziti-sdk-c", "0.20.4"},
+	{"ziti-edge-tunnel", "v0.8.6", "ziti-sdk-c", "0.20.5"},
+	{"ziti-edge-tunnel", "v0.8.9", "ziti-sdk-c", "0.20.7"},
+	{"ziti-edge-tunnel", "v0.8.11", "ziti-sdk-c", "0.20.8"},
+	{"ziti-edge-tunnel", "v0.8.12", "ziti-sdk-c", "0.20.9"},
+	{"ziti-edge-tunnel", "v0.8.14", "ziti-sdk-c", "0.20.10"},
+	{"ziti-edge-tunnel", "v0.8.16", "ziti-sdk-c", "0.20.11"},
+	{"ziti-edge-tunnel", "v0.8.17", "ziti-sdk-c", "0.20.12"},
+	{"ziti-edge-tunnel", "v0.8.20", "ziti-sdk-c", "0.20.13"},
+	{"ziti-edge-tunnel", "v0.10.1", "ziti-sdk-c", "0.20.14"},
+	{"ziti-edge-tunnel", "v0.10.5", "ziti-sdk-c", "0.20.15"},
+	{"ziti-edge-tunnel", "v0.11.0", "ziti-sdk-c", "0.20.16"},
+	{"ziti-edge-tunnel", "v0.11.5", "ziti-sdk-c", "0.20.17"},
+	{"ziti-edge-tunnel", "v0.11.7", "ziti-sdk-c", "0.20.20"},
+	{"ziti-edge-tunnel", "v0.11.9", "ziti-sdk-c", "0.20.21"},
+	{"ziti-edge-tunnel", "v0.11.10", "ziti-sdk-c", "0.21.2"},
+	{"ziti-edge-tunnel", "v0.11.11", "ziti-sdk-c", "0.21.3"},
+	{"ziti-edge-tunnel", "v0.13.1", "ziti-sdk-c", "0.21.4"},
+	{"ziti-edge-tunnel", "v0.14.0", "ziti-sdk-c", "0.22.0"},
+	{"ziti-edge-tunnel", "0.15.2", "ziti-sdk-c", "0.22.4"},
+	{"ziti-edge-tunnel", "0.15.3", "ziti-sdk-c", "0.22.5"},
+	{"ziti-edge-tunnel", "v0.15.7", "ziti-sdk-c", "0.23.3"},
+	{"ziti-edge-tunnel", "v0.15.8", "ziti-sdk-c", "0.24.3"},
+	{"ziti-edge-tunnel", "v0.15.9", "ziti-sdk-c", "0.25.2"},
+	{"ziti-edge-tunnel", "v0.15.10", "ziti-sdk-c", "0.25.5"},
+	{"ziti-edge-tunnel", "v0.15.11", "ziti-sdk-c", "0.25.6"},
+	{"ziti-edge-tunnel", "v0.15.13", "ziti-sdk-c", "0.24.3"},
+	{"ziti-edge-tunnel", "v0.15.14", "ziti-sdk-c", "0.26.3"},
+	{"ziti-edge-tunnel", "v0.15.15", "ziti-sdk-c", "0.26.5"},
+	{"ziti-edge-tunnel", "v0.15.16", "ziti-sdk-c", "0.26.6"},
+	{"ziti-edge-tunnel", "v0.15.17", "ziti-sdk-c", "0.26.8"},
+	{"ziti-edge-tunnel", "v0.15.18", "ziti-sdk-c", "0.26.9"},
+	{"ziti-edge-tunnel", "v0.15.20", "ziti-sdk-c", "0.26.10"},
+	{"ziti-edge-tunnel", "v0.15.21", "ziti-sdk-c", "0.26.11"},
+	{"ziti-edge-tunnel", "v0.15.22", "ziti-sdk-c", "0.26.18"},
+	{"ziti-edge-tunnel", "v0.15.23", "ziti-sdk-c", "0.26.22"},
+	{"ziti-edge-tunnel", "v0.15.24", "ziti-sdk-c", "0.26.25"},
+	{"ziti-edge-tunnel", "v0.15.25", "ziti-sdk-c", "0.26.26"},
+	{"ziti-edge-tunnel", "v0.15.26", "ziti-sdk-c", "0.26.29"},
+	{"ziti-edge-tunnel", "v0.16.0", "ziti-sdk-c", "0.22.1"},
+	{"ziti-edge-tunnel", "v0.16.2", "ziti-sdk-c", "0.22.4"},
+	{"ziti-edge-tunnel", "v0.17.0", "ziti-sdk-c", "0.22.5"},
+	{"ziti-edge-tunnel", "v0.17.8", "ziti-sdk-c", "0.23.3"},
+	{"ziti-edge-tunnel", "v0.17.9", "ziti-sdk-c", "0.24.0"},
+	{"ziti-edge-tunnel", "v0.17.10", "ziti-sdk-c", "0.24.2"},
+	{"ziti-edge-tunnel", "v0.17.11", "ziti-sdk-c", "0.24.3"},
+	{"ziti-edge-tunnel", "v0.17.13", "ziti-sdk-c", "0.25.2"},
+	{"ziti-edge-tunnel", "v0.17.14", "ziti-sdk-c", "0.25.3"},
+	{"ziti-edge-tunnel", "v0.17.15", "ziti-sdk-c", "0.26.3"},
+	{"ziti-edge-tunnel", "v0.17.16", "ziti-sdk-c", "0.26.4"},
+	{"ziti-edge-tunnel", "v0.17.17", "ziti-sdk-c", "0.26.7"},
+	{"ziti-edge-tunnel", "v0.17.19", "ziti-sdk-c", "0.26.11"},
+	{"ziti-edge-tunnel", "v0.17.20", "ziti-sdk-c", "0.26.12"},
+	{"ziti-edge-tunnel", "v0.17.21", "ziti-sdk-c", "0.26.15"},
+	{"ziti-edge-tunnel", "v0.17.22", "ziti-sdk-c", "0.26.18"},
+	{"ziti-edge-tunnel", "v0.17.24", "ziti-sdk-c", "0.26.27"},
+	{"ziti-edge-tunnel", "v0.17.25", "ziti-sdk-c", "0.26.29"},
+	{"ziti-edge-tunnel", "v0.17.27", "ziti-sdk-c", "0.27.2"},
+	{"ziti-edge-tunnel", "v0.17.33", "ziti-sdk-c", "0.27.4"},
+	{"ziti-edge-tunnel", "v0.17.35", "ziti-sdk-c", "0.27.6"},
+	{"ziti-edge-tunnel", "v0.17.36", "ziti-sdk-c", "0.27.7"},
+	{"ziti-edge-tunnel", "v0.18.0", "ziti-sdk-c", "0.27.3"},
+	{"ziti-edge-tunnel", "v0.18.1", "ziti-sdk-c", "0.27.4"},
+	{"ziti-edge-tunnel", "v0.18.3", "ziti-sdk-c", "0.27.6"},
+	{"ziti-edge-tunnel", "v0.18.5", "ziti-sdk-c", "0.27.9"},
+	{"ziti-edge-tunnel", "v0.18.6", "ziti-sdk-c", "0.27.10"},
+	{"ziti-edge-tunnel", "v0.18.7", "ziti-sdk-c", "0.27.11"},
+	{"ziti-edge-tunnel", "v0.18.8", "ziti-sdk-c", "0.27.12"},
+	{"ziti-edge-tunnel", "v0.18.9", "ziti-sdk-c", "0.27.13"},
+	{"ziti-edge-tunnel", "v0.18.11", "ziti-sdk-c", "0.28.8"},
+	{"ziti-edge-tunnel", "v0.18.12", "ziti-sdk-c", "0.28.9"},
+	{"ziti-edge-tunnel", "v0.18.16", "ziti-sdk-c", "0.28.10"},
+	{"ziti-edge-tunnel", "v0.18.17", "ziti-sdk-c", "0.28.13"},
+	{"ziti-edge-tunnel", "v0.19.0", "ziti-sdk-c", "0.29.1"},
+	{"ziti-edge-tunnel", "v0.19.2", "ziti-sdk-c", "0.29.2"},
+	{"ziti-edge-tunnel", "v0.19.6", "ziti-sdk-c", "0.29.3"},
+	{"ziti-edge-tunnel", "v0.19.7", "ziti-sdk-c", "0.29.4"},
+	{"ziti-edge-tunnel", "v0.19.10", "ziti-sdk-c", "0.29.7"},
+	{"ziti-edge-tunnel", "v0.20.0", "ziti-sdk-c", "0.30.0"},
+	{"ziti-edge-tunnel", "v0.20.1", "ziti-sdk-c", "0.30.1"},
+	{"ziti-edge-tunnel", "v0.20.4", "ziti-sdk-c", "0.30.2"},
+	{"ziti-edge-tunnel", "v0.20.7", "ziti-sdk-c", "0.30.4"},
+	{"ziti-edge-tunnel", "v0.20.9", "ziti-sdk-c", "0.30.8"},
+	{"ziti-edge-tunnel", "v0.20.18", "ziti-sdk-c", "0.30.9"},
+	{"ziti-edge-tunnel", "v0.20.19", "ziti-sdk-c", "0.31.0"},
+	{"ziti-edge-tunnel", "v0.20.21", "ziti-sdk-c", "0.31.2"},
+	{"ziti-edge-tunnel", "v0.20.23", "ziti-sdk-c", "0.31.4"},
+	{"ziti-edge-tunnel", "v0.21.0", "ziti-sdk-c", "0.31.5"},
+	{"ziti-edge-tunnel", "v0.21.4", "ziti-sdk-c", "0.32.6"},
+	{"ziti-edge-tunnel", "v0.21.5", "ziti-sdk-c", "0.32.8"},
+	{"ziti-edge-tunnel", "v0.21.6", "ziti-sdk-c", "0.33.0"},
+	{"ziti-edge-tunnel", "v0.22.0", "ziti-sdk-c", "0.33.2"},
+	{"ziti-edge-tunnel", "v0.22.4", "ziti-sdk-c", "0.33.4"},
+	{"ziti-edge-tunnel", "v0.22.8", "ziti-sdk-c", "0.34.1"},
+	{"ziti-edge-tunnel", "v0.22.9", "ziti-sdk-c", "0.34.3"},
+	{"ziti-edge-tunnel", "v0.22.11", "ziti-sdk-c", "0.35.2"},
+	{"ziti-edge-tunnel", "v0.22.12", "ziti-sdk-c", "0.35.4"},
+	{"ziti-edge-tunnel", "v0.22.13", "ziti-sdk-c", "0.35.5"},
+	{"ziti-edge-tunnel", "v0.22.14", "ziti-sdk-c", "0.35.6"},
+	{"ziti-edge-tunnel", "v0.22.16", "ziti-sdk-c", "0.35.8"},
+	{"ziti-edge-tunnel", "v0.22.17", "ziti-sdk-c", "0.35.11"},
+	{"ziti-edge-tunnel", "v0.22.18", "ziti-sdk-c", "0.35.12"},
+	{"ziti-edge-tunnel", "v0.22.21", "ziti-sdk-c", "0.36.5"},
+	{"ziti-edge-tunnel", "v0.22.23", "ziti-sdk-c", "0.36.6"},
+	{"ziti-edge-tunnel", "v0.22.24", "ziti-sdk-c", "0.36.7"},
+	{"ziti-edge-tunnel", "v0.22.26", "ziti-sdk-c", "0.36.9"},
+	{"ziti-edge-tunnel", "v0.22.29", "ziti-sdk-c", "0.36.11"},
+	{"ziti-edge-tunnel", "v0.22.31", "ziti-sdk-c", "1.0.2"},
+	{"ziti-edge-tunnel", "v0.22.32", "ziti-sdk-c", "1.0.4"},
+	{"ziti-edge-tunnel", "v1.0.5", "ziti-sdk-c", "1.0.5"},
+	{"ziti-edge-tunnel", "v1.0.7", "ziti-sdk-c", "1.0.6"},
+	{"ziti-edge-tunnel", "v1.1.0", "ziti-sdk-c", "1.0.7"},
+	{"ziti-edge-tunnel", "v1.1.2", "ziti-sdk-c", "1.0.8"},
+	{"ziti-edge-tunnel", "v1.1.3", "ziti-sdk-c", "1.0.9"},
+	{"ziti-edge-tunnel", "v1.1.5", "ziti-sdk-c", "1.0.12"},
+	{"ziti-edge-tunnel", "v1.2.0", "ziti-sdk-c", "1.1.0"},
+	{"ziti-edge-tunnel", "v1.2.1", "ziti-sdk-c", "1.1.1"},
+	{"ziti-edge-tunnel", "v1.2.2", "ziti-sdk-c", "1.1.2"},
+	{"ziti-edge-tunnel", "v1.2.3", "ziti-sdk-c", "1.1.3"},
+	{"ziti-edge-tunnel", "v1.2.4", "ziti-sdk-c", "1.1.4"},
+	{"ziti-edge-tunnel", "v1.2.5", "ziti-sdk-c", "1.1.5"},
+	{"ziti-edge-tunnel", "v1.2.7", "ziti-sdk-c", "1.2.0"},
+	{"ziti-edge-tunnel", "v1.2.8", "ziti-sdk-c", "1.2.1"},
+	{"ziti-edge-tunnel", "v1.3.0", "ziti-sdk-c", "1.3.2"},
+	{"ziti-edge-tunnel", "v1.3.4", "ziti-sdk-c", "1.3.3"},
+	{"ziti-edge-tunnel", "v1.3.5", "ziti-sdk-c", "1.3.4"},
+	{"ziti-edge-tunnel", "v1.3.6", "ziti-sdk-c", "1.3.5"},
+	{"ziti-edge-tunnel", "v1.3.8", "ziti-sdk-c", "1.3.6"},
+	{"ziti-edge-tunnel", "v1.3.9", "ziti-sdk-c", "1.3.7"},
+	{"ziti-edge-tunnel", "v1.4.1", "ziti-sdk-c", "1.4.0"},
+	{"ziti-edge-tunnel", "v1.4.2", "ziti-sdk-c", "1.4.1"},
+	{"ziti-edge-tunnel", "v1.4.3", "ziti-sdk-c", "1.4.2"},
+	{"ziti-edge-tunnel", "v1.4.4", "ziti-sdk-c", "1.4.3"},
+	{"ziti-edge-tunnel", "v1.4.5", "ziti-sdk-c", "1.4.4"},
+	{"ziti-edge-tunnel", "v1.5.0", "ziti-sdk-c", "1.5.0"},
+	{"ziti-edge-tunnel", "v1.5.2", "ziti-sdk-c", "1.5.1"},
+	{"ziti-edge-tunnel", "v1.5.3", "ziti-sdk-c", "1.5.3"},
+	{"ziti-edge-tunnel", "v1.5.4", "ziti-sdk-c", "1.5.4"},
+	{"ziti-edge-tunnel", "v1.5.5", "ziti-sdk-c", "1.5.6"},
+	{"ziti-edge-tunnel", "v1.5.6", "ziti-sdk-c", "1.5.7"},
+	{"ziti-edge-tunnel", "v1.5.8", "ziti-sdk-c", "1.5.9"},
+	{"ziti-edge-tunnel", "v1.5.10", "ziti-sdk-c", "1.5.10"},
+	{"ziti-edge-tunnel", "v1.5.11", "ziti-sdk-c", "1.5.11"},
+	{"ziti-edge-tunnel", "v1.5.12", "ziti-sdk-c", "1.6.1"},
+	{"ziti-edge-tunnel", "v1.6.0", "ziti-sdk-c", "1.6.5"},
+	{"ziti-edge-tunnel", "v1.6.1", "ziti-sdk-c", "1.6.6"},
+	{"ziti-edge-tunnel", "v1.7.0", "ziti-sdk-c", "1.7.3"},
+	{"ziti-edge-tunnel", "v1.7.1", "ziti-sdk-c", "1.7.4"},
+	{"ziti-edge-tunnel", "v1.7.4", "ziti-sdk-c", "1.7.9"},
+	{"ziti-edge-tunnel", "v1.7.5", "ziti-sdk-c", "1.7.10"},
+	{"ziti-edge-tunnel", "v1.7.7", "ziti-sdk-c", "1.7.11"},
+	{"ziti-edge-tunnel", "v1.7.11", "ziti-sdk-c", "1.8.3"},
+	{"ziti-edge-tunnel", "v1.7.12", "ziti-sdk-c", "1.8.5"},
+	{"ziti-edge-tunnel", "v1.7.13", "ziti-sdk-c", "1.9.2"},
+	{"ziti-edge-tunnel", "v1.7.14", "ziti-sdk-c", "1.9.3"},
+	{"ziti-edge-tunnel", "v1.7.15", "ziti-sdk-c", "1.9.7"},
+	{"ziti-edge-tunnel", "v1.7.16", "ziti-sdk-c", "1.9.8"},
+	{"ziti-edge-tunnel", "v1.7.17", "ziti-sdk-c", "1.9.9"},
+	{"ziti-edge-tunnel", "v1.7.18", "ziti-sdk-c", "1.9.10"},
+	{"ziti-edge-tunnel", "v1.7.19", "ziti-sdk-c", "1.9.11"},
+	{"ziti-edge-tunnel", "v1.9.0", "ziti-sdk-c", "1.9.12"},
+	{"ziti-edge-tunnel", "v1.9.1", "ziti-sdk-c", "1.9.13"},
+	{"ziti-edge-tunnel", "v1.9.2", "ziti-sdk-c", "1.9.14"},
+	{"ziti-edge-tunnel", "v1.9.3", "ziti-sdk-c", "1.9.15"},
+	{"ziti-edge-tunnel", "v1.9.4", "ziti-sdk-c", "1.9.16"},
+	{"ziti-edge-tunnel", "v1.9.6", "ziti-sdk-c", "1.9.17"},
+	{"ziti-edge-tunnel", "v1.9.7", "ziti-sdk-c", "1.9.19"},
+	{"ziti-edge-tunnel", "v1.9.8", "ziti-sdk-c", "1.9.20"},
+	{"ziti-edge-tunnel", "v1.9.9", "ziti-sdk-c", "1.9.21"},
+	{"ziti-edge-tunnel", "v1.9.10", "ziti-sdk-c", "1.9.22"},
+	{"ziti-edge-tunnel", "v1.10.0", "ziti-sdk-c", "1.10.0"},
+	{"ziti-edge-tunnel", "v1.10.1", "ziti-sdk-c", "1.10.1"},
+	{"ziti-edge-tunnel", "v1.10.2", "ziti-sdk-c", "1.10.2"},
+	{"ziti-edge-tunnel", "v1.10.3", "ziti-sdk-c", "1.10.4"},
+	{"ziti-edge-tunnel", "v1.10.4", "ziti-sdk-c", "1.10.5"},
+	{"ziti-edge-tunnel", "v1.10.5", "ziti-sdk-c", "1.10.6"},
+	{"ziti-edge-tunnel", "v1.10.6", "ziti-sdk-c", "1.10.7"},
+	{"ziti-edge-tunnel", "v1.10.7", "ziti-sdk-c", "1.10.8"},
+	{"ziti-edge-tunnel", "v1.10.9", "ziti-sdk-c", "1.10.9"},
+	{"ziti-edge-tunnel", "v1.10.10", "ziti-sdk-c", "1.10.10"},
+	{"ziti-edge-tunnel", "v1.11.0", "ziti-sdk-c", "1.11.2"},
+	{"ziti-edge-tunnel", "v1.11.1", "ziti-sdk-c", "1.11.4"},
+	{"ziti-edge-tunnel", "v1.11.2", "ziti-sdk-c", "1.11.7"},
+	{"ziti-edge-tunnel", "v1.11.3", "ziti-sdk-c", "1.14.3"},
+	{"ziti-edge-tunnel", "v1.11.4", "ziti-sdk-c", "1.11.8"},
+	{"ziti-edge-tunnel", "v1.12.0", "ziti-sdk-c", "1.13.0"},
+	{"ziti-edge-tunnel", "v1.12.1", "ziti-sdk-c", "1.11.9"},
+	{"ziti-edge-tunnel", "v1.14.1", "ziti-sdk-c", "1.14.1"},
+	{"ziti-edge-tunnel", "v1.14.3", "ziti-sdk-c", "1.14.2"},
+	{"ziti-edge-tunnel", "v1.14.4", "ziti-sdk-c", "1.14.3"},
+	{"ziti-edge-tunnel", "v1.15.0", "ziti-sdk-c", "1.15.0"},
+	{"ziti-edge-tunnel", "v1.15.2", "ziti-sdk-c", "1.15.1"},
+	{"ziti-edge-tunnel", "v1.16.0", "ziti-sdk-c", "1.16.0"},
+	{"ziti-edge-tunnel", "v1.17.0", "ziti-sdk-c", "1.17.0"},
+	{"ziti-edge-tunnel", "v1.17.1", "ziti-sdk-c", "1.17.1"},
+	{"ziti-edge-tunnel", "v1.18.0", "ziti-sdk-c", "1.18.0"},
+	{"ziti-edge-tunnel", "v1.18.1", "ziti-sdk-c", "1.18.1"},
+	{"ziti-edge-tunnel", "v1.18.3", "ziti-sdk-c", "1.18.3"},
+	{"ziti-edge-tunnel", "v1.18.5", "ziti-sdk-c", "1.18.4"},
+	{"ziti-edge-tunnel", "v1.18.6", "ziti-sdk-c", "1.18.5"},
+	{"ziti-edge-tunnel", "v1.18.7", "ziti-sdk-c", "1.18.7"},
+	{"ziti-sdk-py", "v0.2.0", "ziti-sdk-c", "0.28.2"},
+	{"ziti-sdk-py", "v0.4.0", "ziti-sdk-c", "0.28.3"},
+	{"ziti-sdk-py", "v0.4.1", "ziti-sdk-c", "0.28.4"},
+	{"ziti-sdk-py", "v0.5.0", "ziti-sdk-c", "0.28.7"},
+	{"ziti-sdk-py", "v0.5.3", "ziti-sdk-c", "0.29.3"},
+	{"ziti-sdk-py", "v0.7.0", "ziti-sdk-c", "0.29.6"},
+	{"ziti-sdk-py", "v0.7.1", "ziti-sdk-c", "0.29.7"},
+	{"ziti-sdk-py", "v0.7.2", "ziti-sdk-c", "0.30.0"},
+	{"ziti-sdk-py", "v0.7.3", "ziti-sdk-c", "0.30.1"},
+	{"ziti-sdk-py", "v0.7.4", "ziti-sdk-c", "0.30.4"},
+	{"ziti-sdk-py", "v0.7.5", "ziti-sdk-c", "0.30.8"},
+	{"ziti-sdk-py", "v0.7.6", "ziti-sdk-c", "0.31.5"},
+	{"ziti-sdk-py", "v0.7.7", "ziti-sdk-c", "0.32.2"},
+	{"ziti-sdk-py", "v0.8.0", "ziti-sdk-c", "0.34.4"},
+	{"ziti-sdk-py", "v0.8.1", "ziti-sdk-c", "0.35.1"},
+	{"ziti-sdk-py", "v1.0.0", "ziti-sdk-c", "1.0.11"},
+	{"ziti-sdk-py", "v1.1.0", "ziti-sdk-c", "1.7.2"},
+	{"ziti-sdk-py", "v1.2.0", "ziti-sdk-c", "1.7.8"},
+	{"ziti-sdk-py", "v1.3.0", "ziti-sdk-c", "1.8.1"},
+	{"ziti-sdk-py", "v1.3.1", "ziti-sdk-c", "1.8.3"},
+	{"ziti-sdk-py", "v1.4.0", "ziti-sdk-c", "1.9.1"},
+	{"ziti-sdk-py", "v1.5.0", "ziti-sdk-c", "1.9.16"},
+	{"ziti-sdk-py", "v1.6.0", "ziti-sdk-c", "1.10.9"},
+	{"ziti-sdk-py", "v1.7.0", "ziti-sdk-c", "1.18.0"},
+	{"ziti-tunnel", "v0.14.4", "sdk-golang", "v0.11.40"},
+	{"ziti-tunnel", "v0.14.5", "sdk-golang", "v0.11.42"},
+	{"ziti-tunnel", "v0.14.11", "sdk-golang", "v0.12.2"},
+	{"ziti-tunnel", "v0.15.0", "sdk-golang", "v0.13.16"},
+	{"ziti-tunnel", "v0.15.1", "sdk-golang", "v0.13.20"},
+	{"ziti-tunnel", "v0.15.2", "sdk-golang", "v0.13.21"},
+	{"ziti-tunnel", "v0.16.0", "sdk-golang", "v0.13.30"},
+	{"ziti-tunnel", "v0.16.1", "sdk-golang", "v0.13.36"},
+	{"ziti-tunnel", "v0.16.2", "sdk-golang", "v0.13.40"},
+	{"ziti-tunnel", "v0.16.3", "sdk-golang", "v0.13.49"},
+	{"ziti-tunnel", "v0.16.4", "sdk-golang", "v0.13.52"},
+	{"ziti-tunnel", "v0.16.5", "sdk-golang", "v0.13.55"},
+	{"ziti-tunnel", "v0.17.0", "sdk-golang", "v0.14.3"},
+	{"ziti-tunnel", "v0.17.1", "sdk-golang", "v0.14.5"},
+	{"ziti-tunnel", "v0.17.3", "sdk-golang", "v0.14.6"},
+	{"ziti-tunnel", "v0.17.4", "sdk-golang", "v0.14.10"},
+	{"ziti-tunnel", "v0.17.5", "sdk-golang", "v0.15.0"},
+	{"ziti-tunnel", "v0.17.6", "sdk-golang", "v0.15.8"},
+	{"ziti-tunnel", "v0.17.8", "sdk-golang", "v0.15.9"},
+	{"ziti-tunnel", "v0.18.0", "sdk-golang", "v0.15.2"},
+	{"ziti-tunnel", "v0.18.2", "sdk-golang", "v0.15.3"},
+	{"ziti-tunnel", "v0.18.3", "sdk-golang", "v0.15.9"},
+	{"ziti-tunnel", "v0.18.4", "sdk-golang", "v0.15.10"},
+	{"ziti-tunnel", "v0.18.5", "sdk-golang", "v0.15.12"},
+	{"ziti-tunnel", "v0.18.7", "sdk-golang", "v0.15.13"},
+	{"ziti-tunnel", "v0.19.0", "sdk-golang", "v0.15.15"},
+	{"ziti-tunnel", "v0.19.4", "sdk-golang", "v0.15.20"},
+	{"ziti-tunnel", "v0.19.5", "sdk-golang", "v0.15.21"},
+	{"ziti-tunnel", "v0.19.7", "sdk-golang", "v0.15.25"},
+	{"ziti-tunnel", "v0.19.8", "sdk-golang", "v0.15.31"},
+	{"ziti-tunnel", "v0.19.9", "sdk-golang", "v0.15.36"},
+	{"ziti-tunnel", "v0.19.10", "sdk-golang", "v0.15.38"},
+	{"ziti-tunnel", "v0.19.11", "sdk-golang", "v0.15.40"},
+	{"ziti-tunnel", "v0.19.12", "sdk-golang", "v0.15.43"},
+	{"ziti-tunnel", "v0.19.13", "sdk-golang", "v0.15.45"},
+	{"ziti-tunnel", "v0.20.0", "sdk-golang", "v0.15.47"},
+	{"ziti-tunnel", "v0.20.1", "sdk-golang", "v0.15.49"},
+	{"ziti-tunnel", "v0.20.3", "sdk-golang", "v0.15.50"},
+	{"ziti-tunnel", "v0.20.7", "sdk-golang", "v0.15.51"},
+	{"ziti-tunnel", "v0.20.9", "sdk-golang", "v0.15.53"},
+	{"ziti-tunnel", "v0.20.10", "sdk-golang", "v0.15.57"},
+	{"ziti-tunnel", "v0.20.11", "sdk-golang", "v0.15.59"},
+	{"ziti-tunnel", "v0.20.12", "sdk-golang", "v0.15.61"},
+	{"ziti-tunnel", "v0.20.13", "sdk-golang", "v0.15.65"},
+	{"ziti-tunnel", "v0.20.14", "sdk-golang", "v0.15.66"},
+	{"ziti-tunnel", "v0.21.0", "sdk-golang", "v0.15.72"},
+	{"ziti-tunnel", "v0.22.0", "sdk-golang", "v0.15.80"},
+	{"ziti-tunnel", "v0.22.1", "sdk-golang", "v0.15.86"},
+	{"ziti-tunnel", "v0.22.2", "sdk-golang", "v0.15.90"},
+	{"ziti-tunnel", "v0.22.3", "sdk-golang", "v0.15.91"},
+	{"ziti-tunnel", "v0.22.4", "sdk-golang", "v0.15.94"},
+	{"ziti-tunnel", "v0.22.5", "sdk-golang", "v0.15.96"},
+	{"ziti-tunnel", "v0.22.6", "sdk-golang", "v0.15.107"},
+	{"ziti-tunnel", "v0.22.7", "sdk-golang", "v0.15.110"},
+	{"ziti-tunnel", "v0.22.8", "sdk-golang", "v0.15.112"},
+	{"ziti-tunnel", "v0.22.11", "sdk-golang", "v0.15.113"},
+	{"ziti-tunnel", "v0.23.0", "sdk-golang", "v0.15.114"},
+	{"ziti-tunnel", "v0.23.1", "sdk-golang", "v0.15.116"},
+	{"ziti-tunnel", "v0.24.1", "sdk-golang", "v0.15.117"},
+	{"ziti-tunnel", "v0.24.2", "sdk-golang", "v0.15.122"},
+	{"ziti-tunnel", "v0.24.3", "sdk-golang", "v0.15.125"},
+	{"ziti-tunnel", "v0.24.4", "sdk-golang", "v0.15.131"},
+	{"ziti-tunnel", "v0.24.5", "sdk-golang", "v0.16.0"},
+	{"ziti-tunnel", "v0.24.6", "sdk-golang", "v0.16.1"},
+	{"ziti-tunnel", "v0.24.7", "sdk-golang", "v0.16.2"},
+	{"ziti-tunnel", "v0.24.8", "sdk-golang", "v0.16.3"},
+	{"ziti-tunnel", "v0.24.10", "sdk-golang", "v0.16.8"},
+	{"ziti-tunnel", "v0.24.12", "sdk-golang", "v0.16.9"},
+	{"ziti-tunnel", "v0.24.13", "sdk-golang", "v0.16.14"},
+	{"ziti-tunnel", "v0.25.0", "sdk-golang", "v0.16.20"},
+	{"ziti-tunnel", "v0.25.3", "sdk-golang", "v0.16.27"},
+	{"ziti-tunnel", "v0.25.4", "sdk-golang", "v0.16.41"},
+	{"ziti-tunnel", "v0.25.5", "sdk-golang", "v0.16.55"},
+	{"ziti-tunnel", "v0.25.7", "sdk-golang", "v0.16.68"},
+	{"ziti-tunnel", "v0.25.9", "sdk-golang", "v0.16.69"},
+	{"ziti-tunnel", "v0.25.10", "sdk-golang", "v0.16.70"},
+	{"ziti-tunnel", "v0.25.11", "sdk-golang", "v0.16.77"},
+	{"ziti-tunnel", "v0.26.0", "sdk-golang", "v0.16.97"},
+	{"ziti-tunnel", "v0.26.1", "sdk-golang", "v0.16.98"},
+	{"ziti-tunnel", "v0.26.2", "sdk-golang", "v0.16.99"},
+	{"ziti-tunnel", "v0.26.3", "sdk-golang", "v0.16.102"},
+	{"ziti-tunnel", "v0.26.4", "sdk-golang", "v0.16.104"},
+	{"ziti-tunnel", "v0.26.6", "sdk-golang", "v0.16.119"},
+	{"ziti-tunnel", "v0.26.8", "sdk-golang", "v0.16.121"},
+	{"ziti-tunnel", "v0.26.9", "sdk-golang", "v0.16.129"},
+	{"ziti-tunnel", "v0.26.10", "sdk-golang", "v0.16.135"},
+	{"ziti-tunnel", "v0.26.11", "sdk-golang", "v0.16.146"},
+	{"ziti-tunnel", "v0.27.0", "sdk-golang", "v0.18.19"},
+	{"ziti-tunnel", "v0.27.2", "sdk-golang", "v0.18.21"},
+	{"ziti-tunnel", "v0.27.3", "sdk-golang", "v0.18.26"},
+	{"ziti-tunnel", "v0.27.4", "sdk-golang", "v0.18.27"},
+	{"ziti-tunnel", "v0.27.5", "sdk-golang", "v0.18.28"},
+	{"ziti-tunnel", "v0.27.6", "sdk-golang", "v0.18.76"},
+	{"ziti-tunnel", "v0.28.0", "sdk-golang", "v0.20.51"},
+	{"ziti-tunnel", "v0.28.1", "sdk-golang", "v0.20.58"},
+	{"ziti-tunnel", "v0.28.2", "sdk-golang", "v0.20.67"},
+	{"ziti-tunnel", "v0.29.0", "sdk-golang", "v0.20.78"},
+	{"ziti-tunnel", "v0.30.0", "sdk-golang", "v0.20.90"},
+	{"ziti-tunnel", "v0.30.2", "sdk-golang", "v0.20.101"},
+	{"ziti-tunnel", "v0.30.4", "sdk-golang", "v0.20.116"},
+	{"ziti-tunnel", "v0.30.5", "sdk-golang", "v0.20.122"},
+	{"ziti-tunnel", "v0.31.0", "sdk-golang", "v0.20.129"},
+	{"ziti-tunnel", "v0.31.1", "sdk-golang", "v0.20.139"},
+	{"ziti-tunnel", "v0.31.3", "sdk-golang", "v0.21.2"},
+	{"ziti-tunnel", "v0.31.4", "sdk-golang", "v0.22.0"},
+	{"ziti-tunnel", "v0.32.0", "sdk-golang", "v0.22.17"},
+	{"ziti-tunnel", "v0.32.1", "sdk-golang", "v0.22.21"},
+	{"ziti-tunnel", "v0.32.2", "sdk-golang", "v0.22.28"},
+	{"ziti-tunnel", "v0.34.0", "sdk-golang", "v0.23.14"},
+	{"ziti-tunnel", "v0.34.2", "sdk-golang", "v0.23.15"},
+	{"ziti-tunnel", "v0.34.3", "sdk-golang", "v0.23.19"},
+	{"ziti-tunnel", "v1.1.0", "sdk-golang", "v0.23.27"},
+	{"ziti-tunnel", "v1.1.1", "sdk-golang", "v0.23.32"},
+	{"ziti-tunnel", "v1.1.2", "sdk-golang", "v0.23.35"},
+	{"ziti-tunnel", "v1.1.3", "sdk-golang", "v0.23.37"},
+	{"ziti-tunnel", "v1.1.4", "sdk-golang", "v0.23.38"},
+	{"ziti-tunnel", "v1.1.8", "sdk-golang", "v0.23.39"},
+	{"ziti-tunnel", "v1.1.9", "sdk-golang", "v0.23.40"},
+	{"ziti-tunnel", "v1.1.12", "sdk-golang", "v0.23.42"},
+	{"ziti-tunnel", "v1.1.15", "sdk-golang", "v0.23.43"},
+	{"ziti-tunnel", "v1.2.0", "sdk-golang", "v0.23.44"},
+	{"ziti-tunnel", "v1.4.0", "sdk-golang", "v0.24.1"},
+	{"ziti-tunnel", "v1.5.0", "sdk-golang", "v0.25.0"},
+	{"ziti-tunnel", "v1.5.1", "sdk-golang", "v0.25.1"},
+	{"ziti-tunnel", "v1.6.0", "sdk-golang", "v1.1.0"},
+	{"ziti-tunnel", "v1.6.2", "sdk-golang", "v1.1.1"},
+	{"ziti-tunnel", "v1.6.3", "sdk-golang", "v1.1.2"},
+	{"ziti-tunnel", "v1.6.6", "sdk-golang", "v1.2.1"},
+	{"ziti-tunnel", "v1.6.7", "sdk-golang", "v1.2.2"},
+	{"ziti-tunnel", "v1.6.8", "sdk-golang", "v1.2.3"},
+	{"ziti-tunnel", "v1.6.9", "sdk-golang", "v1.2.4"},
+	{"ziti-tunnel", "v1.6.14", "sdk-golang", "v1.2.4-patch1"},
+	{"ziti-tunnel", "v1.6.16", "sdk-golang", "v1.6.0"},
+	{"ziti-tunnel", "v1.6.21", "sdk-golang", "v1.8.2"},
+	{"ziti-tunnel", "v1.6.23", "sdk-golang", "v1.8.4"},
+	{"ziti-tunnel", "v1.7.0", "sdk-golang", "v1.2.10"},
+	{"ziti-tunnel", "v1.8.0-pre1", "sdk-golang", "v1.3.0"},
+	{"ziti-tunnel", "v1.8.0-pre4", "sdk-golang", "v1.3.1"},
+	{"ziti-tunnel", "v2.0.0-pre1", "sdk-golang", "v1.4.2"},
+	{"ziti-tunnel", "v2.0.0-pre3", "sdk-golang", "v1.5.1"},
+	{"ziti-tunnel", "v2.0.0-pre4", "sdk-golang", "v1.5.3"},
+	{"ziti-tunnel", "v2.0.0-pre7", "sdk-golang", "v1.5.4"},
+	{"ziti-tunnel", "v2.0.0-pre8", "sdk-golang", "v1.6.0"},
+	{"ziti-tunnel", "v2.0.0-pre11", "sdk-golang", "v1.7.0"},
+	{"ziti-tunnel", "v2.0.6", "sdk-golang", "v1.8.2"},
+	{"ziti-tunnel", "v2.0.9", "sdk-golang", "v1.8.4"},
+	{"ziti-tunnel", "v2.1.0-pre1", "sdk-golang", "v2.0.0-pre3"},
+	{"ziti-tunnel", "v2.1.0-pre2", "sdk-golang", "v2.0.0-pre4"},
+	{"ziti-tunnel", "v2.1.0-pre3", "sdk-golang", "v2.0.0-pre6"},
+	{"zrok", "v0.2.0", "sdk-golang", "v0.16.125"},
+	{"zrok", "v0.3.4", "sdk-golang", "v0.18.61"},
+	{"zrok", "v0.4.0-rc2", "sdk-golang", "v0.20.48"},
+	{"zrok", "v0.4.0-rc10", "sdk-golang", "v0.20.67"},
+	{"zrok", "v0.4.5", "sdk-golang", "v0.20.92"},
+	{"zrok", "v0.4.19", "sdk-golang", "v0.20.145"},
+	{"zrok", "v0.4.20", "sdk-golang", "v0.21.2"},
+	{"zrok", "v0.4.21", "sdk-golang", "v0.22.6"},
+	{"zrok", "v0.4.24", "sdk-golang", "v0.22.28"},
+	{"zrok", "v0.4.25", "sdk-golang", "v0.22.29"},
+	{"zrok", "v0.4.27", "sdk-golang", "v0.23.22"},
+	{"zrok", "v0.4.39", "sdk-golang", "v0.23.40"},
+	{"zrok", "v0.4.43", "sdk-golang", "v0.23.44"},
+	{"zrok", "v1.0.3", "sdk-golang", "v0.24.0"},
+	{"zrok", "v1.0.4", "sdk-golang", "v1.1.0"},
+	{"zrok", "v1.0.8", "sdk-golang", "v1.2.1"},
+	{"zrok", "v1.1.3", "sdk-golang", "v1.2.3"},
+	{"zrok", "v1.1.8", "sdk-golang", "v1.2.8"},
 }
 
 // Read says how up to date this package's tables are for a program. They were generated from a clone of the

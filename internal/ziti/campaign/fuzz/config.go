@@ -71,6 +71,7 @@ type Config struct {
 	sites         []survey.Site // of Scenario, for a sweep
 	predatesBusy  bool          // the campaign resumes a journal whose portfolio lacks the strategy busy
 	predatesHosts bool          // or the strategy hosts
+	predatesSmall bool          // or the exhaustive search
 	extras        bool          // it was limited by time when it began: see hasExtras
 	baseScenarios []*plan.Plan  // the built-in scenarios that the strategy "stories" mutates
 	excluded      string        // name of a built-in scenario that is not used
@@ -88,6 +89,7 @@ func Strategies() [][2]string {
 		{"busy", "generate scenarios with repeated faults and steady calls and edits"},
 		{"hosts", "generate scenarios in which a fault and a change hit the same host of a service"},
 		{"priority", "a random latency per link direction, changed at a few points (PCT)"},
+		{"small", "every scenario of up to three steps on small clusters, the shortest first, and longer ones beside them"},
 		{"stories", "mutate the built-in scenarios and those of known bugs"},
 		{"sweep", "a crash before and after each effect, a stale answer to each request, each message lost; " +
 			"each in turn for a given scenario, else one per generated scenario"},
@@ -157,6 +159,8 @@ func (c *Config) prepareStrategy() error {
 	switch {
 	case c.Strategy == "stories" || c.Strategy == "portfolio": // Both mutate built-in scenarios.
 		return c.loadBaseScenarios()
+	case c.Strategy == "small" && (c.Scenario != nil || c.Generate.FaultFree || c.Generate.Without != nil):
+		return fmt.Errorf("the strategy small tries every step: it takes no scenario, and leaves out no directive")
 	case c.Strategy == "sweep" && c.Scenario != nil:
 		if err := c.collectSites(); err != nil {
 			return err

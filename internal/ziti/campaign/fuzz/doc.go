@@ -29,6 +29,7 @@
 //   - hosts aims several faults and changes at each host of one service. Its programs have different SDKs and use
 //     different routers. The baseline has no rates for it.
 //   - priority changes random link latencies at a few points, to provoke rare orders of messages (PCT, ASPLOS 2010).
+//   - small draws one from the table of verbs. Each seed also runs a share of all small scenarios: see package small.
 //   - stories mutates a built-in scenario.
 //   - sweep adds one crash, stale answer or lost message. With --scenario, it tries each such fault in turn.
 //
@@ -40,7 +41,7 @@
 //     within seconds. Bursts are usually the first runs to find a bug of the release.
 //   - Two dense scenarios, which are small clusters in which two short timelines overlap. They run with the fixes of
 //     the three most common bugs. A new violation is then tried without those fixes, and counts only if it remains.
-//   - One scenario of the strategy hosts.
+//   - One scenario of the strategy hosts, and what the strategy small would run.
 //
 // # Several violations in one run
 //

@@ -125,15 +125,23 @@ func (c *Config) runExtra(r *seedResult, kind string, a model.Algorithm, p *plan
 	}
 	for _, each := range withFurther(run) {
 		for i := range each.violations {
-			v := &each.violations[i]
-			v.Extra, v.Run = kind, len(r.extras)+1
-			if isVariant && v.Algorithm == a.Name {
+			if v := &each.violations[i]; isVariant && v.Algorithm == a.Name {
 				v.Algorithm = release.Name
 			}
 		}
 	}
-	r.extras = append(r.extras, run)
+	r.addExtra(kind, run)
 	return nil
+}
+
+// addExtra adds the run of a scenario of the given kind.
+func (r *seedResult) addExtra(kind string, run *algorithmRun) {
+	for _, each := range withFurther(run) {
+		for i := range each.violations {
+			each.violations[i].Extra, each.violations[i].Run = kind, len(r.extras)+1
+		}
+	}
+	r.extras = append(r.extras, run)
 }
 
 func isUndocumented(v attribution.Violation) bool { return !v.IsDocumented() }

@@ -18,6 +18,7 @@ import (
 	"gyre/internal/safefile"
 	"gyre/internal/shard"
 	"gyre/internal/ziti/campaign/attribution"
+	"gyre/internal/ziti/campaign/small"
 	"gyre/model"
 	"gyre/scenarios/plan"
 	"gyre/sim"
@@ -62,6 +63,7 @@ type header struct {
 	Busy       bool     `json:"busy,omitempty"`     // the portfolio includes that strategy
 	Hosts      bool     `json:"hosts,omitempty"`    // and that one
 	Extras     bool     `json:"extras,omitempty"`   // see Config.hasExtras
+	Small      bool     `json:"small,omitempty"`    // it has the exhaustive search
 	Scenario   string   `json:"scenario,omitempty"` // its name
 	Text       string   `json:"text,omitempty"`     // of the scenario; journals before version 3 have none
 	Without    []string `json:"without,omitempty"`
@@ -92,9 +94,10 @@ type seedRecord struct {
 	// Unresolved counts the runs that pass with harm whose excuse the experiments could not test.
 	Unresolved int `json:"unresolved,omitempty"`
 	// Extras and Drills count the runs of extras.go. The other counts leave those out.
-	Extras       int           `json:"extras,omitempty"`
-	Drills       int           `json:"drills,omitempty"`
-	FailedDrills []failedDrill `json:"failed_drills,omitempty"`
+	Extras       int            `json:"extras,omitempty"`
+	Drills       int            `json:"drills,omitempty"`
+	FailedDrills []failedDrill  `json:"failed_drills,omitempty"`
+	Small        small.Coverage `json:"small,omitzero"`
 	// Violations have no bug in the journals of earlier releases.
 	Violations []attribution.Violation `json:"buckets,omitempty"`
 }
@@ -132,7 +135,7 @@ func (c *Config) header() header {
 	h := header{
 		Flags: c.Flags, Holds: c.Holds.Name, First: c.First, Shard: c.Shard, Shards: c.Shards, Strategy: c.Strategy,
 		Without: c.Generate.Without, FaultFree: c.Generate.FaultFree, Set: c.Set, Events: c.Events, Build: c.build,
-		Busy: c.hasBusySeeds(), Hosts: c.hasHostsSeeds(), Extras: c.hasExtras(),
+		Busy: c.hasBusySeeds(), Hosts: c.hasHostsSeeds(), Extras: c.hasExtras(), Small: c.smallAlgorithms() != nil,
 	}
 	for _, a := range c.Algorithms {
 		h.Algorithms, h.Versions = append(h.Algorithms, a.Name), append(h.Versions, a.Version)
@@ -157,7 +160,7 @@ func (h header) equivalent(other header) bool {
 	// Algorithms and Set say what the versions stand for, and older journals have only those.
 	h.Versions = other.Versions
 	// A resumed campaign takes its portfolio from the journal.
-	h.Busy, h.Hosts, h.Extras = other.Busy, other.Hosts, other.Extras
+	h.Busy, h.Hosts, h.Extras, h.Small = other.Busy, other.Hosts, other.Extras, other.Small
 	a, errA := json.Marshal(h)
 	b, errB := json.Marshal(other)
 	return errA == nil && errB == nil && bytes.Equal(a, b)
@@ -198,6 +201,14 @@ func (j *Journal) Algorithms() ([]model.Algorithm, error) {
 		all = append(all, a)
 	}
 	return all, nil
+}
+
+// Small returns what the shard has covered of the exhaustive search.
+func (j *Journal) Small() (sum small.Coverage) {
+	for i := range j.seeds {
+		sum.Add(j.seeds[i].Small)
+	}
+	return sum
 }
 
 // Settings returns the settings of the campaign, in the order in which they apply.

@@ -13,6 +13,7 @@ import (
 	"gyre/internal/ziti/campaign/baseline"
 	"gyre/internal/ziti/campaign/corpus"
 	"gyre/internal/ziti/campaign/replay"
+	"gyre/internal/ziti/campaign/small"
 	"gyre/internal/zitibase/survey"
 	"gyre/scenarios/generate"
 	"gyre/scenarios/plan"
@@ -39,9 +40,10 @@ type Result struct {
 	Excused uint64 // seeds that have violations, all of which are known with or without a name
 	Spins   uint64 // seeds that violate no-spin, whether or not that was known
 
-	Extras    uint64 // bursts and dense scenarios, besides Plays
-	Drills    uint64 // fresh ones, besides Plays
-	Porcupine uint64 // runs in which porcupine has confirmed that linearizable holds
+	Small     small.Coverage // of the exhaustive search, besides Plays
+	Extras    uint64         // bursts and dense scenarios, besides Plays
+	Drills    uint64         // fresh ones, besides Plays
+	Porcupine uint64         // runs in which porcupine has confirmed that linearizable holds
 	// Unresolved counts the runs that pass with harm whose excuse the experiments could not test.
 	Unresolved uint64
 
@@ -134,6 +136,7 @@ func (r *Result) addSeed(record *seedRecord, p *plan.Plan, kinds []string) {
 	}
 	r.Seeds++
 	r.Extras += uint64(record.Extras)
+	r.Small.Add(record.Small)
 	r.Drills += uint64(record.Drills)
 	r.Plays += uint64(record.Plays)
 	r.Events += record.Events

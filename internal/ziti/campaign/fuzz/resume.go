@@ -75,6 +75,7 @@ func (s *subject) ReadJournal(text []byte) (*campaign.Journal, error) {
 func (s *subject) restore(j *Journal, sameBuild bool) (keep int, more string) {
 	c := s.config
 	c.predatesBusy, c.predatesHosts, c.extras = !j.header.Busy, !j.header.Hosts, j.header.Extras
+	c.predatesSmall = !j.header.Small
 	if !sameBuild {
 		j.build = buildRecord{ID: c.build, From: j.Seeds}
 		more = journal.Lines(buildLine{&j.build})

@@ -106,7 +106,7 @@ func (s *subject) addFailures(r *runResult, runs *seedResult) (all []listed) {
 			f := newFinding(l.Violation, runs.seed, run.outcome.Plan, witness)
 			f.effects, f.companions, f.Refutation = l.effects, l.companions, run.refutation
 			f.Derived, f.search = s.config.isDerived(f.Seed) || f.Extra != "", s.config.searchCommand(f.Seed)
-			if f.needsTimedSearch() {
+			if f.needsTimedSearch() && s.config.Strategy != "small" {
 				f.search += " --for 1h"
 			}
 			failed := s.failureOf(l, f)

@@ -7,6 +7,7 @@ import (
 
 	"gyre/internal/ziti/campaign/attribution"
 	"gyre/internal/ziti/campaign/judge"
+	"gyre/internal/ziti/campaign/small"
 	"gyre/internal/zitibase/steering"
 	"gyre/internal/zitibase/survey"
 	"gyre/model"
@@ -58,6 +59,7 @@ type seedResult struct {
 	runs []*algorithmRun
 
 	extras       []*algorithmRun
+	small        small.Coverage
 	drills       int
 	failedDrills []failedDrill
 }
@@ -76,8 +78,8 @@ func (c *Config) runSeed(seed sim.Seed, mutationPool pool) (seedResult, error) {
 		run.algorithm = i
 		result.runs = append(result.runs, run)
 	}
-	if !c.hasExtras() {
-		return result, nil
+	if err := c.runSmall(&result); err != nil || !c.hasExtras() {
+		return result, err
 	}
 	for _, a := range c.withExtras() {
 		if err := c.runExtras(&result, a); err != nil {
@@ -104,7 +106,8 @@ func (r *seedResult) record() seedRecord {
 		}
 	}
 	record.Limits = append(record.Limits, extra.Limits...)
-	record.Extras, record.Drills, record.FailedDrills = len(r.extras), r.drills, r.failedDrills
+	record.Extras, record.Drills, record.FailedDrills = len(r.extras)-r.small.Runs, r.drills, r.failedDrills
+	record.Small = r.small
 	return record
 }
 

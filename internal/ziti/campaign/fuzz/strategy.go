@@ -107,6 +107,7 @@ func (c *Config) applySettings(p *plan.Plan) *plan.Plan {
 //   - "sweep" injects a single fault.
 //   - "coverage" mutates a scenario from mutationPool, which has those that reached new coverage, unless it is empty.
 //   - The user's scenario, if there is one, is mutated or gets another seed.
+//   - "small" draws a scenario from the table of verbs.
 //   - "hosts" aims faults and changes at the hosts of one service.
 //   - "stories" mutates a built-in scenario.
 //   - Otherwise a scenario is generated from scratch.
@@ -135,6 +136,8 @@ func (c *Config) generatePlan(seed sim.Seed, mutationPool pool) *plan.Plan {
 			return reseed(c.Scenario, seed)
 		}
 		return generate.Mutate(c.Scenario, c.generated(seed, genConfig), seed, name)
+	case strategy == "small":
+		return c.drawSupported(seed)
 	case strategy == "hosts":
 		genConfig.SDKs = genConfig.SDKs && rng.Chance(3, 4) // The reference runs the others.
 		return generate.Hosts(seed, genConfig)

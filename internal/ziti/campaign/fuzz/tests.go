@@ -133,6 +133,8 @@ func (f *Finding) describe(state finding.Finding) *explanation.Failure {
 	d.Origin = "seed " + f.Seed.String()
 	switch {
 	case !f.Derived:
+	case f.Extra == kindSmall:
+		d.Origin = "the exhaustive search of small scenarios"
 	case f.needsTimedSearch():
 		d.Origin = "a " + f.Extra + " scenario, which only a search with --for runs"
 	case f.Extra == longer:

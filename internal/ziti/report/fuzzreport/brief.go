@@ -34,8 +34,8 @@ func excused(r *fuzz.Result) []string {
 	}
 	lines := []string{fmt.Sprintf("%d of %s (%.1f%%) excused by known causes", r.Excused, cli.Plural(int(r.Seeds), "seed"),
 		100*float64(r.Excused)/float64(max(r.Seeds, 1)))}
-	if r.Extras > 0 {
-		lines[0] += fmt.Sprintf("; the runs below are among all %d", r.Plays+r.Extras)
+	if others := r.Extras + uint64(r.Small.Runs); others > 0 {
+		lines[0] += fmt.Sprintf("; the runs below are among all %d", r.Plays+others)
 	}
 	for _, k := range bugs[:min(len(bugs), maxKnown)] {
 		bug := attribution.Named(k.First.Bug)

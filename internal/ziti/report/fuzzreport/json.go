@@ -13,6 +13,7 @@ import (
 	"gyre/internal/finding"
 	"gyre/internal/ziti/campaign/baseline"
 	"gyre/internal/ziti/campaign/fuzz"
+	"gyre/internal/ziti/campaign/small"
 	"gyre/internal/ziti/study/advice"
 )
 
@@ -62,6 +63,7 @@ type Campaign struct {
 	Spins       uint64            `json:"spins,omitempty"` // seeds that violate no-spin
 	Drills      uint64            `json:"fresh_drills,omitempty"`
 	Extras      uint64            `json:"extra_scenarios,omitempty"` // bursts or dense
+	Small       small.Coverage    `json:"small,omitzero"`            // of the exhaustive search
 	Coverage    []int             `json:"coverage"`
 	Curve       []int             `json:"curve"`
 	New         int               `json:"new"`
@@ -111,7 +113,7 @@ func (p *Printer) Encode(r *fuzz.Result) error {
 		Coverage: r.Coverage, Curve: append([]int{}, r.Curve...), New: r.News(), Known: []findingJSON{},
 		Interrupted: r.Verdict.Interrupted, Diverged: r.Diverged, WallMS: r.Wall.Milliseconds(), Findings: r.Verdict.Findings,
 		Problems: r.Verdict.Problems, Unaccepted: r.Unaccepted, Foreign: r.Foreign, Spins: r.Spins,
-		Drills: r.Drills, Extras: r.Extras, Unresolved: r.Unresolved,
+		Drills: r.Drills, Extras: r.Extras, Small: r.Small, Unresolved: r.Unresolved,
 		Kinds: map[string]uint64{}, Baseline: r.Baseline, Reach: r.Reach, Uncompared: p.Config.Uncompared(),
 	}
 	for _, kind := range fuzz.Kinds() {

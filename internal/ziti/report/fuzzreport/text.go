@@ -222,6 +222,9 @@ func (p *Printer) Summary(r *fuzz.Result) {
 			return f.State != finding.Preexisting && f.State != finding.Stale
 		})
 	}
+	if r.Small.Runs > 0 {
+		p.printField("covered", "%s", r.Small)
+	}
 	if r.Drills > 0 {
 		p.printField("also", "%d fresh drills, and %d bursts or dense scenarios", r.Drills, r.Extras)
 	}
