@@ -4,7 +4,6 @@ import (
 	"fmt"
 	"slices"
 	"strconv"
-	"strings"
 	"sync"
 
 	"gyre/model"
@@ -13,23 +12,39 @@ import (
 	"gyre/sim"
 )
 
-// Draw returns a scenario beyond the bounds of the exhaustive search. It has three to seven steps, and its cluster,
+// Draw returns a scenario beyond the bounds of the exhaustive search. It has three steps or more, and its cluster,
 // its times and its settings vary.
 func Draw(seed sim.Seed) *plan.Plan {
 	rng := seed.Stream("drawn")
 	for { // The parser refuses a few combinations, such as a version for a standalone controller's spare.
 		c := drawCluster(&rng)
 		if p, err := c.parse("drawn-"+seed.String(), seed, c.drawTimeline(&rng)); err == nil {
-			return generate.UntilVerdict(p)
+			return withVerdict(p)
 		}
 	}
 }
 
 func oneOf[T any](rng *sim.Stream, values ...T) T { return values[rng.Below(uint64(len(values)))] }
 
+// weighted returns the first of the values four times in five, and otherwise one of the others in the same way.
+func weighted[T any](rng *sim.Stream, values ...T) T {
+	for len(values) > 1 && rng.Chance(1, 5) {
+		values = values[1:]
+	}
+	return values[0]
+}
+
+// withVerdict returns p with a settle phase that suits its settings.
+func withVerdict(p *plan.Plan) *plan.Plan {
+	if p.Settings == nil {
+		return p
+	}
+	return generate.UntilVerdict(p)
+}
+
 // drawCluster draws the nodes and the hosts of a cluster, and then its other lines.
 func drawCluster(rng *sim.Stream) *topology {
-	members, routers, spares := oneOf(rng, 1, 1, 3, 3, 3, 5), oneOf(rng, 1, 1, 2, 3), oneOf(rng, 0, 0, 1)
+	members, routers, spares := weighted(rng, 3, 1, 5), weighted(rng, 1, 2, 3), weighted(rng, 0, 1)
 	c := &topology{
 		controllers: []string{"ctl1", "ctl2", "ctl3"}[:min(members, 3)], routers: []string{"rtr1", "rtr2"}[:min(routers, 2)],
 	}
@@ -45,7 +60,7 @@ func drawCluster(rng *sim.Stream) *topology {
 		c.spares = []string{fmt.Sprint("ctl", members+1)}
 	}
 	hosts := plan.GroupRouters
-	if routers == 2 && rng.Chance(1, 8) {
+	if routers == 2 && rng.Chance(1, 4) {
 		c.hasTwin, c.routers, hosts = true, c.routers[:1], "rtr1"
 	}
 	c.drawHosts(rng, hosts)
@@ -71,12 +86,12 @@ func drawCluster(rng *sim.Stream) *topology {
 
 func (c *topology) drawHosts(rng *sim.Stream, routers string) {
 	hasProgram := rng.Chance(1, 2)
-	if !hasProgram || rng.Chance(1, 2) {
+	if !hasProgram || rng.Chance(1, 4) {
 		c.hosted = append(c.hosted, [2]string{"web", "rtr1"})
 		c.header = append(c.header, fmt.Sprintf("service web on %s terminators=%d",
 			oneOf(rng, "rtr1", routers), oneOf(rng, 1, 1, 1, 3)))
 	}
-	if rng.Chance(1, 8) {
+	if rng.Chance(1, 12) {
 		c.hosted = append(c.hosted, [2]string{plan.GroupServices, "rtr1"})
 		c.header = append(c.header, fmt.Sprintf("services %d on %s", oneOf(rng, 3, 10, 40), routers))
 	}
@@ -92,15 +107,15 @@ var variations = []struct {
 	oneIn uint64
 	lines func(c *topology, rng *sim.Stream) []string
 }{
-	{3, func(_ *topology, rng *sim.Stream) []string { return []string{drawSetting(rng)} }},
-	{2, func(c *topology, rng *sim.Stream) (lines []string) { // A router prefers the controller that is nearest.
+	{5, func(_ *topology, rng *sim.Stream) []string { return []string{drawSetting(rng)} }},
+	{1, func(c *topology, rng *sim.Stream) (lines []string) { // A router prefers the controller that is nearest.
 		for _, ctl := range c.nodes("CTL") {
 			lines = append(lines, fmt.Sprintf("link routers<->%s latency=%dms", ctl, oneOf(rng, 1, 10, 100, 300)))
 		}
 		return lines
 	}},
 	{4, func(*topology, *sim.Stream) []string { return []string{"shuffle"} }},
-	{8, func(*topology, *sim.Stream) []string { return []string{"connect manual"} }},
+	{6, func(*topology, *sim.Stream) []string { return []string{"connect manual"} }},
 	{30, func(_ *topology, rng *sim.Stream) []string {
 		return []string{"version " + oneOf(rng, "rtr1", plan.GroupControllers) + " " + previousRelease()}
 	}},
@@ -144,48 +159,3 @@ func drawTime(rng *sim.Stream) sim.Duration {
 	return max(oneOf(rng, timeouts()...)+offset, sim.Millisecond)
 }
 
-// stepsByVerb caches the steps of a cluster, which depend only on its nodes.
-var stepsByVerb sync.Map
-
-// verbs returns the steps of the cluster, grouped by their verbs.
-func (c *topology) verbs() (groups [][]step) {
-	bare := *c
-	bare.hasTwin = false
-	bare.header = slices.DeleteFunc(slices.Clone(c.header), func(line string) bool {
-		return !slices.Contains([]string{"cluster", "service", "services", "sdk", "standalone"}, strings.Fields(line)[0])
-	})
-	key := fmt.Sprint(c.controllers, c.spares, c.routers, c.hosted, slices.Contains(c.header, "standalone"))
-	if cached, ok := stepsByVerb.Load(key); ok {
-		return cached.([][]step)
-	}
-	previous := ""
-	for _, s := range bare.steps(true) {
-		if verb, _, _ := strings.Cut(string(s), " "); verb != previous {
-			groups, previous = append(groups, nil), verb
-		}
-		groups[len(groups)-1] = append(groups[len(groups)-1], s)
-	}
-	stepsByVerb.Store(key, groups)
-	return groups
-}
-
-// drawTimeline draws steps whose verbs are equally likely. Half of them come within a few messages of the one before.
-func (c *topology) drawTimeline(rng *sim.Stream) (lines []string) {
-	at, verbs := warmUp+rng.Between(0, 60)*sim.Second, c.verbs()
-	if c.hasTwin { // A twin that stays is a misconfiguration which no fix can serve, so this one is stopped again.
-		stop := at + drawTime(rng)
-		lines, at = []string{fmt.Sprint(at, " start rtr2"), fmt.Sprint(stop, " crash rtr2")}, stop
-	}
-	for range 3 + rng.Below(5) {
-		t := standardTiming()
-		t.span, t.delay, t.count = drawTime(rng), min(drawTime(rng), drawTime(rng)), 1+int(rng.Below(3))
-		t.factor = oneOf(rng, t.factor/10, t.factor)
-		lines = append(lines, fmt.Sprint(at, " ", oneOf(rng, oneOf(rng, verbs...)...).fill(at, t)))
-		if rng.Chance(1, 2) {
-			at += rng.Between(0, 6*model.DefaultParams().Latency/sim.Millisecond) * sim.Millisecond
-		} else {
-			at += min(drawTime(rng), drawTime(rng))
-		}
-	}
-	return lines
-}

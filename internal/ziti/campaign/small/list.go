@@ -6,6 +6,7 @@ import (
 	"sync"
 
 	"gyre/internal/harness/enumerate"
+	"gyre/internal/zitibase/cluster"
 	"gyre/model"
 	"gyre/scenarios/plan"
 	"gyre/scenarios/play"
@@ -79,7 +80,13 @@ var byLength = sync.OnceValue(func() (lists [3]enumerate.List[timeline]) {
 // nothing alone are returned apart, since only an earlier step can give them an effect.
 func (c *topology) distinctSteps() (active, idle []step) {
 	t, seen := standardTiming(), map[uint64]bool{}
-	for _, s := range c.steps(false) {
+	var steps []step
+	for _, row := range cluster.Directives() {
+		if row.Ends == "" { // Each fault ends by itself.
+			steps = append(steps, c.stepsOf(&row, false)...)
+		}
+	}
+	for _, s := range steps {
 		p, _ := c.parse("", 1, []string{fmt.Sprint(warmUp, " ", s.fill(warmUp, t))})
 		p.SettleAt, p.Settle = sim.Time(warmUp+t.span+sim.Second), sim.Second
 		switch o, err := play.Run(p, play.Options{Algorithm: model.Fixed(), Lean: true, Hush: true}); {

@@ -9,6 +9,7 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"sync"
 
 	"gyre/internal/harness"
 	"gyre/internal/zitibase/cluster"
@@ -38,23 +39,13 @@ const notSearched = "copied"
 // A step is a directive without its time. It has a placeholder, such as {span}, for each number.
 type step string
 
-// steps returns each step that the table of verbs has for the cluster. With extra, these include the steps that add
-// little to an exhaustive search: those that end a fault, which its for= does too, faults of one direction of a link,
-// and those with a count that may be omitted.
-func (c *topology) steps(extra bool) (all []step) {
-	for _, row := range cluster.Directives() {
-		if extra || row.Ends == "" {
-			all = append(all, c.stepsOf(new(row.Form()), extra)...)
-		}
-	}
-	return slices.DeleteFunc(all, func(s step) bool {
-		_, err := c.parse("", 1, []string{fmt.Sprint(warmUp, " ", s.fill(warmUp, standardTiming()))})
-		return err != nil // The parser knows which verbs a cluster cannot have.
-	})
-}
+// A verb is a row of the table of verbs.
+type verb = harness.Row[*cluster.Cluster]
 
-// stepsOf returns the steps of one verb: the product of the choices for the words of its usage line.
-func (c *topology) stepsOf(form *harness.Form, extra bool) (all []step) {
+// stepsOf returns the steps of one verb: the product of the choices for the words of its usage line. With extra, these
+// include the steps that add little to an exhaustive search: faults of one direction of a link, and steps with a count
+// that may be omitted.
+func (c *topology) stepsOf(form *verb, extra bool) (all []step) {
 	first, second, _ := strings.Cut(strings.TrimPrefix(string(form.Usage), "TIME "), " or ")
 	words := strings.Fields(strings.ReplaceAll(first, "SERVICE on ", "SERVICE-on-"))
 	// The second form of a verb is another way to write the first, but the options of both stand after it.
@@ -70,11 +61,14 @@ func (c *topology) stepsOf(form *harness.Form, extra bool) (all []step) {
 		}
 		all = longer
 	}
-	return all
+	return slices.DeleteFunc(all, func(s step) bool { // The parser knows which verbs a cluster cannot have.
+		_, err := c.parse("", 1, []string{fmt.Sprint(warmUp, " ", s.fill(warmUp, standardTiming()))})
+		return err != nil
+	})
 }
 
 // choices returns what may stand for a word of a usage line.
-func (c *topology) choices(word string, form *harness.Form, extra bool) []string {
+func (c *topology) choices(word string, form *verb, extra bool) []string {
 	isOptional := strings.HasPrefix(word, "[")
 	word = strings.Trim(word, "[]")
 	from, to, isLink := strings.Cut(word, "->")
@@ -202,13 +196,13 @@ const warmUp = 20 * sim.Second
 
 // standardTiming returns the values of the exhaustive search. A fault lasts until a router has given up its channel,
 // and a delay is just longer than a request may take.
-func standardTiming() timing {
+var standardTiming = sync.OnceValue(func() timing {
 	p := model.DefaultParams()
 	return timing{
 		span: p.CloseSilent + p.HeartbeatEvery, delay: p.RequestTimeout + sim.Second, count: 2,
 		factor: int(p.RequestTimeout / p.Latency), release: previousRelease(),
 	}
-}
+})
 
 // previousRelease returns the name of the release before the newest.
 func previousRelease() string {
