@@ -49,8 +49,8 @@ type Config struct {
 	// enough.
 	UpToRevision5 bool
 	// UpToRevision6 is set for saved runs of the first six revisions. In those, no version has a backport that came after
-	// v2.1.0-pre2, a router dials a standalone controller again after every silence and saves no list of members, and a
-	// call that meets a closing terminator is answered with not-found.
+	// v2.1.0-pre2, a router dials a standalone controller again after every silence and saves no list of members, a
+	// call that meets a closing terminator is answered with not-found, and sdk-golang keeps idle connections.
 	UpToRevision6 bool
 
 	// LoginsEnd is supposed by experiments, to see whether a result depends on a gap of the model: see

@@ -62,6 +62,8 @@ type Config struct {
 type Subjects interface {
 	// ReadJournal returns what the journal of a shard says.
 	ReadJournal(path string) (Journal, error)
+	// Covered says in a sentence what the shards with these journals have searched exhaustively. It may return "".
+	Covered(journals []string) string
 	// Load reads a file that is to be copied to the directory to. It returns nil unless that is a saved failure.
 	Load(path, to string) (*File, error)
 	// Conclude saves the failures in dir that only the sum of the journals shows.

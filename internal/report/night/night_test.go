@@ -22,6 +22,8 @@ import (
 // fake is a subject whose files end in .bug and begin with their cause. It maps causes to states, by default to new.
 type fake map[string]finding.State
 
+func (fake) Covered([]string) string { return "" }
+
 func (fake) ReadJournal(string) (Journal, error) {
 	return Journal{First: "1", Seeds: 5, Ended: true}, nil
 }

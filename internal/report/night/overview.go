@@ -104,6 +104,9 @@ func (m *merge) ran() string {
 	}
 	text := fmt.Sprintf("%s ran on %s, and %d of %s finished.", what,
 		describeNight(m.Now, m.Commit), ended, cli.Plural(planned, "shard"))
+	if covered := m.subjects.Covered(m.journals()); covered != "" {
+		text += " " + covered
+	}
 	if m.nights == 0 && m.Earlier != "" {
 		text += " There is no record of an earlier night."
 	}

@@ -105,6 +105,14 @@ func ReadJournal(path string) (night.Journal, error) {
 	return night.Journal{First: first.String(), Seeds: uint64(j.Seeds), Ended: j.Ended, Versions: algorithms}, nil
 }
 
+// Covered says what the shards with these journals have searched exhaustively, or returns "" if nothing.
+func Covered(journals []string) string {
+	if sum := fuzz.CoveredBy(journals); sum.Runs > 0 {
+		return "The search has covered " + sum.String() + "."
+	}
+	return ""
+}
+
 // RecordedVersion returns the model of a recording, and its name for --algorithm, which may be a version. Both are
 // empty for another file of the model. An error means that the file is damaged.
 func RecordedVersion(path, text string) (version, label string, err error) {

@@ -129,6 +129,9 @@ func (nightSubjects) ReadJournal(path string) (night.Journal, error) {
 	return openziti.ReadJournal(path)
 }
 
+// Covered implements night.Subjects.
+func (nightSubjects) Covered(journals []string) string { return openziti.Covered(journals) }
+
 func (n nightSubjects) Conclude(journals []string, dir string) error {
 	if len(journals) == 0 || len(n.known) == 0 {
 		return nil

@@ -64,7 +64,7 @@ func seedsToFind(t testing.TB, q target, strategy string, first sim.Seed, budget
 	defer cancel()
 	spent, found := uint64(0), false
 	c := Config{
-		Algorithms: []model.Algorithm{q.hunted}, First: first, Workers: 1, Strategy: strategy, Generate: small, Shrink: -1,
+		Algorithms: []model.Algorithm{q.hunted}, First: first, Workers: 1, Strategy: strategy, Generate: smallPlans, Shrink: -1,
 		excluded: q.story,
 	}
 	c.runPlan = func(p *plan.Plan, o play.Options) (*play.Outcome, error) {

@@ -23,8 +23,8 @@ import (
 	"gyre/sim"
 )
 
-// small limits the size of plans, so that a campaign takes seconds.
-var small = generate.Config{Controllers: 3, Routers: 2, Services: 3, Cards: 4}
+// smallPlans limits the size of plans, so that a campaign takes seconds.
+var smallPlans = generate.Config{Controllers: 3, Routers: 2, Services: 3, Cards: 4}
 
 func config(t *testing.T, algorithm string, count uint64) Config {
 	t.Helper()
@@ -32,7 +32,7 @@ func config(t *testing.T, algorithm string, count uint64) Config {
 	if !ok {
 		t.Fatal(algorithm)
 	}
-	return Config{Algorithms: []model.Algorithm{a}, First: 1, Count: count, Workers: 2, Generate: small, Shrink: -1}
+	return Config{Algorithms: []model.Algorithm{a}, First: 1, Count: count, Workers: 2, Generate: smallPlans, Shrink: -1}
 }
 
 func run(t *testing.T, c Config) *Result {

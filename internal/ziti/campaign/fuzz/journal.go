@@ -203,14 +203,6 @@ func (j *Journal) Algorithms() ([]model.Algorithm, error) {
 	return all, nil
 }
 
-// Small returns what the shard has covered of the exhaustive search.
-func (j *Journal) Small() (sum small.Coverage) {
-	for i := range j.seeds {
-		sum.Add(j.seeds[i].Small)
-	}
-	return sum
-}
-
 // Settings returns the settings of the campaign, in the order in which they apply.
 func (j *Journal) Settings() []string { return slices.Clone(j.header.Set) }
 

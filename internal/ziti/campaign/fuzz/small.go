@@ -10,8 +10,22 @@ import (
 )
 
 // The seeds of a campaign divide the scenarios of package small among them, so shards and workers need not agree on
-// anything else. Once the pairs are done, the rest of the search gets most of the time.
-const pairsPerSeed, triplesPerSeed = 40, 8
+// anything else. The first seeds take few, because drills and bursts find most mistakes sooner. Once the pairs are
+// done, the rest of the search gets most of the time again.
+const earlySeeds, earlyPairsPerSeed, pairsPerSeed, triplesPerSeed = 50, 8, 50, 8
+
+// shareOf returns which scenarios of the exhaustive search the n-th seed of a campaign runs.
+func shareOf(n, pairs, triples int) (from, to int) {
+	const early = earlySeeds * earlyPairsPerSeed
+	seedsOfPairs := earlySeeds + (pairs-early+pairsPerSeed-1)/pairsPerSeed
+	before := func(n int) int {
+		if n >= seedsOfPairs {
+			return pairs + min(triples, (n-seedsOfPairs)*triplesPerSeed)
+		}
+		return min(n, earlySeeds)*earlyPairsPerSeed + max(0, n-earlySeeds)*pairsPerSeed
+	}
+	return before(n), before(n + 1)
+}
 
 // The values of Violation.Extra for the scenarios of package small.
 const kindSmall, kindDrawn = "small", "drawn"
@@ -33,15 +47,14 @@ func (c *Config) runSmall(r *seedResult) error {
 	if algorithms == nil {
 		return nil
 	}
-	n, pairs := int(r.seed-c.First), small.Pairs()
-	from, to := n*pairsPerSeed, min((n+1)*pairsPerSeed, pairs)
-	r.small.Pairs = max(0, to-from)
-	if from >= pairs {
-		from = pairs + (n-(pairs+pairsPerSeed-1)/pairsPerSeed)*triplesPerSeed
-		r.small.Triples = max(0, min(triplesPerSeed, pairs+small.Triples()-from))
+	from, to := shareOf(int(r.seed-c.First), small.Pairs(), small.Triples())
+	if from < small.Pairs() {
+		r.small.Pairs = to - from
+	} else {
+		r.small.Triples = to - from
 	}
-	for i := range r.small.Pairs + r.small.Triples {
-		if err := c.runInEach(r, kindSmall, algorithms, small.Nth(c.First, from+i)); err != nil {
+	for n := from; n < to; n++ {
+		if err := c.runInEach(r, kindSmall, algorithms, small.Nth(c.First, n)); err != nil {
 			return err
 		}
 	}
@@ -50,6 +63,33 @@ func (c *Config) runSmall(r *seedResult) error {
 	}
 	r.small.Drawn = 1
 	return c.runInEach(r, kindDrawn, algorithms, small.Draw(r.seed))
+}
+
+// CoveredBy returns what the shards with these journals have covered of the exhaustive search. Of several campaigns, it
+// takes the one that has come furthest, since their scenarios overlap.
+func CoveredBy(journals []string) (most small.Coverage) {
+	type part struct {
+		first         sim.Seed
+		shard, shards int
+	}
+	sums, counted := map[part]small.Coverage{}, map[part]bool{}
+	for _, path := range journals {
+		j, err := ReadJournal(path)
+		if err != nil || counted[part{j.header.First, j.header.Shard, j.header.Shards}] {
+			continue
+		}
+		counted[part{j.header.First, j.header.Shard, j.header.Shards}] = true
+		whole := part{first: j.header.First, shards: j.header.Shards}
+		sum := sums[whole]
+		for i := range j.seeds {
+			sum.Add(j.seeds[i].Small)
+		}
+		sums[whole] = sum
+		if sum.Pairs+sum.Triples > most.Pairs+most.Triples {
+			most = sum
+		}
+	}
+	return most
 }
 
 // runInEach runs p, unless it is nil, with each of the algorithms that supports it.

@@ -17,7 +17,6 @@ import (
 // CI adds the result of a campaign to a CI report and returns it. There is a case for each finding, and a passing case
 // for each property that no run of an algorithm violated. The campaign's statistics follow.
 func CI(report *ci.Report, r *fuzz.Result, c *fuzz.Config) *ci.Report {
-	report.Seeds = r.Seeds
 	add := func(failure ci.Case, cause string) {
 		failure.SetFinding(r.Lookup(cause))
 		report.Cases = append(report.Cases, failure)
@@ -85,6 +84,9 @@ func addCampaignFacts(report *ci.Report, r *fuzz.Result, c *fuzz.Config) {
 		{"runs", fmt.Sprint(r.Plays)}, {"events", fmt.Sprint(r.Events)}, {"virtual time", hours(r.Virtual)},
 		{"wall time", cli.Wall(r.Wall)}, {"replayed to check determinism", fmt.Sprint(r.Twice)},
 		{"with an unknown property", fmt.Sprint(r.Unknown)},
+	}
+	if r.Small.Runs > 0 {
+		report.Facts = append(report.Facts, [2]string{"covered", r.Small.String()})
 	}
 	label := "known"
 	for i, line := range excused(r) {

@@ -1,0 +1,103 @@
+package small
+
+import (
+	"context"
+	"slices"
+	"strings"
+	"testing"
+
+	"gyre/internal/testkit/check"
+	"gyre/internal/testkit/longtest"
+	"gyre/internal/ziti/campaign/judge"
+	"gyre/model"
+	"gyre/scenarios/plan"
+	"gyre/scenarios/play"
+	"gyre/sim"
+)
+
+func TestEveryVerbLineAndSettingIsDrawn(t *testing.T) {
+	// The line model is for saved runs, and the two others say what is checked.
+	missing := map[string]bool{}
+	for _, line := range plan.Directives() {
+		missing[line.Verb] = line.Verb != "model" && line.Verb != "expect"
+	}
+	for _, knob := range new(model.DefaultParams()).Knobs() {
+		missing["set "+knob.Name] = knob.Name != "reachable-within"
+	}
+	for seed := range sim.Seed(1500) {
+		p := Draw(seed)
+		for _, step := range p.Steps {
+			missing[step.Verb] = false
+		}
+		for _, s := range p.Settings {
+			check.Equal(t, "a limit of the checks is varied", s.Name == "reachable-within", false)
+			missing["set "+s.Name] = false
+		}
+		for line := range strings.Lines(p.String()) {
+			first, _, _ := strings.Cut(strings.TrimSpace(line), " ")
+			missing[first] = false
+		}
+	}
+	for what, isMissing := range missing {
+		if isMissing {
+			t.Errorf("no scenario has %q", what)
+		}
+	}
+}
+
+// withoutSeed returns the text of a scenario, apart from its seed.
+func withoutSeed(p *plan.Plan) string {
+	p.Seed = 0
+	return p.String()
+}
+
+func TestEachPairComesOnceWhereverTheSearchBegins(t *testing.T) {
+	longtest.BeforeMerge(t, "it parses every pair")
+	seen := map[string]bool{}
+	for n := range Pairs() {
+		seen[withoutSeed(Nth(7, n))] = true
+	}
+	check.Equal(t, "different scenarios", len(seen), Pairs())
+	for n := 0; n < Pairs(); n += 97 {
+		check.Equal(t, "another search has the same scenario", seen[withoutSeed(Nth(8, n))], true)
+	}
+	check.Equal(t, "the next one is a pair", seen[withoutSeed(Nth(7, Pairs()))], false)
+	check.Equal(t, "there is one after the triples", Nth(7, Pairs()+Triples()) != nil, false)
+}
+
+func TestPairsHaveTheReplacementOfTheOnlyController(t *testing.T) {
+	longtest.BeforeMerge(t, "it lists every pair")
+	pairs := byLength()[1]
+	for i := range pairs.Len {
+		if slices.Equal(pairs.At(i).lines, []string{"20s join ctl2", "30s leave ctl1"}) {
+			return
+		}
+	}
+	t.Error("no pair has it")
+}
+
+// A night runs all pairs.
+func TestFixesPassSmallScenarios(t *testing.T) {
+	const program = "cluster controllers=1 routers=1 spares=1\nsdk web via rtr1 client=sdk-golang\n"
+	var plans []*plan.Plan
+	for _, steps := range []string{"10m join ctl2\n10m10s leave ctl1\n", "1m half-open ctl1->sdk1\n"} {
+		p, err := plan.Parse("found", program+steps+"settle 45m\n")
+		check.Must(t, err)
+		plans = append(plans, p)
+	}
+	for n := range longtest.Or(10, 1000) {
+		plans = append(plans, Draw(sim.Seed(n)))
+		if longtest.Or(false, true) { // Listing the pairs takes a second.
+			plans = append(plans, Nth(1, n))
+		}
+	}
+	for _, p := range plans {
+		d, err := judge.Policy{Use: judge.Search, IsGenerated: true}.Judge(context.Background(), judge.Case{
+			Plan: p, Options: play.Options{Algorithm: model.Fixed(), Lean: true, Hush: true, NoDigest: true},
+		})
+		check.Must(t, err)
+		if d.Fails() {
+			t.Errorf("%s violates %v in:\n%s", model.Fixed().Name, d.Outcome.Violated(), p)
+		}
+	}
+}
