@@ -36,7 +36,7 @@ const (
 // suspects lists the bugs that docs/openziti/open-bugs.md documents. If several fixes remove a violation, the first
 // one counts, so narrow fixes come before those that include them.
 var suspects = []suspect{
-	{4, missing, "a router considers a terminator created when a controller asks whether it hosts it"},
+	{4, missing + " same-values", "a router considers a terminator created when a controller asks whether it hosts it"},
 	{12, missing + " " + staleAnswer, "a controller confirms a failed create, because its stale copy has the row"},
 	{65, staleAnswer, "a new leader confirms a terminator before it has applied its log"},
 	{42, staleAnswer, "a leader that is behind its log confirms a terminator that is gone"},

@@ -32,9 +32,13 @@ type topology struct {
 // newService is a service that no cluster has at its start.
 const newService = "db"
 
-// notSearched is the one keyword that no step gets. The model makes a copied database out of writes and a later restart,
-// which is true to a real copy only if no other step comes near it.
-const notSearched = "copied"
+// isUnfaithful reports whether the model does something else than OpenZiti for a step, once other steps come near it. It
+// makes a copied database out of writes and a later restart. And it takes a member's vote away in one change, where
+// OpenZiti removes the member and adds it again (HandleAddPeerAsLeader in controller/raft/member.go).
+func (c *topology) isUnfaithful(s step) bool {
+	words := s.words()
+	return slices.Contains(words, "copied") || slices.Contains(words, "non-voter") && !slices.Contains(c.spares, words[1])
+}
 
 // A step is a directive without its time. It has a placeholder, such as {span}, for each number.
 type step string
@@ -63,7 +67,7 @@ func (c *topology) stepsOf(form *verb, extra bool) (all []step) {
 	}
 	return slices.DeleteFunc(all, func(s step) bool { // The parser knows which verbs a cluster cannot have.
 		_, err := c.parse("", 1, []string{fmt.Sprint(warmUp, " ", s.fill(warmUp, standardTiming()))})
-		return err != nil
+		return err != nil || c.isUnfaithful(s)
 	})
 }
 
@@ -87,10 +91,8 @@ func (c *topology) choices(word string, form *verb, extra bool) []string {
 		return []string{"{count}"}
 	case word == strings.ToUpper(word):
 		return c.nodes(word)
-	case isOptional && word != notSearched:
-		return []string{"", word}
 	case isOptional:
-		return []string{""}
+		return []string{"", word}
 	}
 	return strings.Split(word, "|")
 }

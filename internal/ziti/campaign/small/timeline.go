@@ -92,7 +92,8 @@ func (c *topology) drawTimeline(rng *sim.Stream) (lines []string) {
 	}
 	for _, verbs := range r.byVerb {
 		for range 1 + rng.Below(2) {
-			s, t := oneOf(rng, oneOf(rng, verbs...)...), drawTiming(rng)
+			s := oneOf(rng, oneOf(rng, verbs...)...)
+			t := drawTiming(rng, s)
 			at := start + rng.Between(0, window/sim.Millisecond)*sim.Millisecond
 			if len(steps) > 0 && rng.Chance(1, 4) { // A request that the last step has caused is still under way.
 				at = steps[len(steps)-1].at + rng.Between(0, 6*model.DefaultParams().Latency/sim.Millisecond)*sim.Millisecond
@@ -100,7 +101,7 @@ func (c *topology) drawTimeline(rng *sim.Stream) (lines []string) {
 			steps = append(steps, timed{at, s.fill(at, t)})
 			if endsByItself := strings.Contains(string(s), "{span}"); !endsByItself || rng.Chance(1, 8) {
 				next := oneOf(rng, r.byOperands[s.operands()]...)
-				steps = append(steps, timed{at + t.span, next.fill(at+t.span, drawTiming(rng))})
+				steps = append(steps, timed{at + t.span, next.fill(at+t.span, drawTiming(rng, next))})
 			}
 		}
 	}
@@ -111,10 +112,15 @@ func (c *topology) drawTimeline(rng *sim.Stream) (lines []string) {
 	return lines
 }
 
-func drawTiming(rng *sim.Stream) timing {
+// drawTiming draws the values for a step. A link is never slower than the period of heartbeats: the checks take a slow
+// link for one that works, and expect nothing to be left in it when the fault ends.
+func drawTiming(rng *sim.Stream, s step) timing {
 	t := standardTiming()
 	t.span, t.delay, t.count = drawTime(rng)*weighted[sim.Duration](rng, 1, 4), shortTime(rng), 1+int(rng.Below(3))
 	t.factor = oneOf(rng, t.factor/10, t.factor)
+	if strings.Contains(string(s), "->") {
+		t.delay = min(t.delay, model.DefaultParams().HeartbeatEvery)
+	}
 	return t
 }
 
