@@ -51,7 +51,8 @@ func (r *Router) handleControllerList(from sim.NodeID, m *model.Msg) {
 			}
 			isNewer, isEqual = false, false
 		}
-		showsRemoval = r.newestList != 0 && version > r.newestList && r.knowsOthersThan(list.Nodes) &&
+		// An equal index counts too: the newest list may be that of a leader which has removed itself, and only added.
+		showsRemoval = r.newestList != 0 && version >= r.newestList && r.knowsOthersThan(list.Nodes) &&
 			(r.profile.keepsControllers || r.applies(fixBelieveNewerList))
 	}
 	if isNewer && r.ordersFollowersLists() {

@@ -80,8 +80,13 @@ func TestPairsHaveTheReplacementOfTheOnlyController(t *testing.T) {
 func TestFixesPassSmallScenarios(t *testing.T) {
 	const program = "cluster controllers=1 routers=1 spares=1\nsdk web via rtr1 client=sdk-golang\n"
 	var plans []*plan.Plan
-	for _, steps := range []string{"10m join ctl2\n10m10s leave ctl1\n", "1m half-open ctl1->sdk1\n"} {
-		p, err := plan.Parse("found", program+steps+"settle 45m\n")
+	for _, found := range []string{
+		program + "10m join ctl2\n10m10s leave ctl1\n",
+		program + "1m half-open ctl1->sdk1\n",
+		"cluster controllers=3 routers=1\nservice web on rtr1\nseed 1\nlink routers<->ctl1 latency=1ms\n1s elect ctl1\n" +
+			"1s disconnect rtr1->ctl3\n1s90ms leave ctl1\n2s90ms bind web on rtr1 terminators=2\n",
+	} {
+		p, err := plan.Parse("found", found+"settle 45m\n")
 		check.Must(t, err)
 		plans = append(plans, p)
 	}

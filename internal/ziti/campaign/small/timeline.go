@@ -112,14 +112,14 @@ func (c *topology) drawTimeline(rng *sim.Stream) (lines []string) {
 	return lines
 }
 
-// drawTiming draws the values for a step. A link is never slower than the period of heartbeats: the checks take a slow
-// link for one that works, and expect nothing to be left in it when the fault ends.
+// drawTiming draws the values for a step. The checks take a slow link for one that works, and expect nothing to be
+// left in it when the fault ends. So a round trip stays below the ten seconds after which a program gives a link up.
 func drawTiming(rng *sim.Stream, s step) timing {
 	t := standardTiming()
 	t.span, t.delay, t.count = drawTime(rng)*weighted[sim.Duration](rng, 1, 4), shortTime(rng), 1+int(rng.Below(3))
 	t.factor = oneOf(rng, t.factor/10, t.factor)
 	if strings.Contains(string(s), "->") {
-		t.delay = min(t.delay, model.DefaultParams().HeartbeatEvery)
+		t.delay = min(t.delay, 4*sim.Second)
 	}
 	return t
 }

@@ -1321,7 +1321,7 @@ bugs:
     symptom: A router hosts no new service, although it is connected to followers that know it.
     preconditions:
       - A router has no channel to the leader.
-      - The controller from which it gets its data model is removed from the cluster, and keeps running.
+      - The controller from which it gets its data model is removed from the cluster, and keeps running. That may be the last leader.
     source:
       - at: ziti/router/handler_ctrl/update_ctrl_addresses.go:340-359
         what: A follower's list only adds, however new it is. The router asks for the leader's, which never comes.
@@ -1331,7 +1331,7 @@ bugs:
     versions: It came with the fix of S58.
     scenario: scenarios/suspects/S80-kept-controller.txt
     shows: reachable
-    fix: Save the index with the list of controllers, and let a follower's list with a higher index drop a controller.
+    fix: Save the index with the list of controllers, and let a follower's list that is at least as new drop a controller.
 
   # These were found by running OpenZiti's own code in virtual time. Their scenarios have the steps and the fixes.
 
