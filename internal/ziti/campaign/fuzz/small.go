@@ -14,6 +14,9 @@ import (
 // done, the rest of the search gets most of the time again.
 const earlySeeds, earlyPairsPerSeed, pairsPerSeed, triplesPerSeed = 50, 8, 50, 8
 
+// One seed in so many of the portfolio also runs a longer scenario, since that has other long scenarios of its own.
+const drawnEvery = 4
+
 // shareOf returns which scenarios of the exhaustive search the n-th seed of a campaign runs.
 func shareOf(n, pairs, triples int) (from, to int) {
 	const early = earlySeeds * earlyPairsPerSeed
@@ -41,7 +44,7 @@ func (c *Config) smallAlgorithms() []model.Algorithm {
 	return nil
 }
 
-// runSmall adds the share of a seed in the exhaustive search to its result, and a longer scenario.
+// runSmall adds the share of a seed in the exhaustive search to its result, and perhaps a longer scenario.
 func (c *Config) runSmall(r *seedResult) error {
 	algorithms := c.smallAlgorithms()
 	if algorithms == nil {
@@ -58,7 +61,7 @@ func (c *Config) runSmall(r *seedResult) error {
 			return err
 		}
 	}
-	if c.Strategy == "small" { // The seed's own scenario is such a one.
+	if c.Strategy == "small" || r.seed%drawnEvery != 0 { // With that strategy, the seed's own scenario is drawn.
 		return nil
 	}
 	r.small.Drawn = 1

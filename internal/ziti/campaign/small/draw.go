@@ -1,6 +1,7 @@
 package small
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strconv"
@@ -121,7 +122,7 @@ var variations = []struct {
 	}},
 }
 
-// drawSetting returns a line that sets one parameter to half or twice its default, or just above it. The limits of the checks
+// drawSetting returns a line that sets one parameter to half or twice its default, or above a zero. The limits of the checks
 // are no parameters of the system, and stay as they are.
 func drawSetting(rng *sim.Stream) string {
 	params := model.DefaultParams()
@@ -129,10 +130,10 @@ func drawSetting(rng *sim.Stream) string {
 	knob := oneOf(rng, slices.DeleteFunc(params.Knobs(), isLimit)...)
 	for {
 		n, err := strconv.ParseInt(knob.Value(), 10, 64)
-		value := fmt.Sprint(oneOf(rng, n/2, n*2, n+1))
+		value := fmt.Sprint(oneOf(rng, n/2, max(n*2, 1)))
 		if err != nil {
 			d, _ := sim.ParseDuration(knob.Value())
-			value = (oneOf(rng, d/2, d*2, d+sim.Second) / sim.Microsecond * sim.Microsecond).String()
+			value = (oneOf(rng, d/2, cmp.Or(d*2, sim.Second)) / sim.Microsecond * sim.Microsecond).String()
 		}
 		if value != knob.Value() && new(params).Set(knob.Name, value) == nil {
 			return "set " + knob.Name + "=" + value

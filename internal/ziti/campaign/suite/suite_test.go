@@ -7,10 +7,12 @@ import (
 	"slices"
 	"testing"
 
+	"gyre/internal/campaign"
 	"gyre/internal/cli"
 	"gyre/internal/testkit/check"
 	"gyre/internal/testkit/longtest"
 	"gyre/internal/ziti/campaign/compare"
+	"gyre/internal/ziti/campaign/drill"
 	"gyre/internal/ziti/campaign/judge"
 	"gyre/model"
 	"gyre/scenarios/corpusfile"
@@ -82,8 +84,11 @@ func checkFix(t *testing.T, fix model.Suspect, p model.Proposal) error {
 func compareWith(t *testing.T, fix model.Suspect, cases []compare.Case) *compare.Result {
 	fixed, err := model.Newest().WithSwitches(model.SwitchesOf(fix))
 	check.Must(t, err)
+	waived := slices.DeleteFunc(slices.Clone(drill.LimitNames), func(check string) bool {
+		return !campaign.Waiver{File: "../../../../gyre.waivers", Name: fixed.Name, Kind: check}.IsGranted()
+	})
 	r, err := compare.Run(t.Context(), compare.Config{
-		Old: judge.InProcess(model.Newest(), play.Run), New: judge.InProcess(fixed, play.Run), Cases: cases,
+		Old: judge.InProcess(model.Newest(), play.Run), New: judge.InProcess(fixed, play.Run), Cases: cases, Waived: waived,
 	})
 	check.Must(t, err)
 	return r
