@@ -157,8 +157,11 @@ func (h *Host) dialOrSend() {
 }
 
 // closesIdleConnections reports whether the client dials anew after idleTimeout without a request (IdleConnTimeout in
-// edge-apis/http_components.go). The model closes the old connection only then, which saves a timer.
-func (h *Host) closesIdleConnections() bool { return h.isGoSDK() && !h.upToRevision6 }
+// edge-apis/http_components.go). That matters only if the old connection can be dead, and so it is simulated where the
+// probes are. The model closes the old connection only when it needs one, which saves a timer.
+func (h *Host) closesIdleConnections() bool {
+	return h.isGoSDK() && h.config.Probes && !h.upToRevision6
+}
 
 // sendRequest sends the current request over the connection to the controller. For a listener without a session it
 // asks for a new one.

@@ -159,4 +159,3 @@ func drawTime(rng *sim.Stream) sim.Duration {
 	offset := rng.Between(-margin/2, margin) * sim.Millisecond
 	return max(oneOf(rng, timeouts()...)+offset, sim.Millisecond)
 }
-
