@@ -35,6 +35,7 @@ var callersBesidesTheEvaluator = map[string]string{
 	"internal/ziti/campaign/probe/probe.go: play.Run":           "compares the runs of the two rafts, without checks",
 	"internal/ziti/campaign/regression/save.go: play.Run":       "saves a failure that has its verdict",
 	"internal/ziti/campaign/shrinkfile/shrinkfile.go: play.Run": "saves and resumes a failure that has its verdict",
+	"internal/ziti/campaign/small/list.go: play.Run":            "tells steps apart by their runs, without checks",
 	"internal/ziti/study/doubt/trials.go: play.Run":             "caches the evaluator's runs",
 	"internal/ziti/study/certificate/verify.go: play.Run":       "must not depend on the checks",
 	"internal/ziti/study/exhaust/exhaust.go: play.Run":          "tries orders, which fit no other scenario",

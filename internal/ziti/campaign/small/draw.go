@@ -122,8 +122,8 @@ var variations = []struct {
 	}},
 }
 
-// drawSetting returns a line that sets one parameter to half or twice its default, or above a zero. The limits of the checks
-// are no parameters of the system, and stay as they are.
+// drawSetting returns a line that sets one parameter to half or twice its default, or above a zero. The limits of the
+// checks are no parameters of the system, and stay as they are.
 func drawSetting(rng *sim.Stream) string {
 	params := model.DefaultParams()
 	isLimit := func(k model.Knob) bool { return k.Name == "reachable-within" }

@@ -26,7 +26,8 @@ func clusters() []*topology {
 	alone := []string{"ctl1"}
 	return []*topology{
 		with(topology{controllers: alone}, "ziti-edge-tunnel", "cluster controllers=1 routers=1", "standalone"),
-		with(topology{controllers: alone, spares: []string{"ctl2"}}, "sdk-golang", "cluster controllers=1 routers=1 spares=1"),
+		with(topology{controllers: alone, spares: []string{"ctl2"}}, "sdk-golang",
+			"cluster controllers=1 routers=1 spares=1"),
 		with(topology{controllers: []string{"ctl1", "ctl2"}}, "sdk-golang",
 			"cluster controllers=3 routers=1", "1s elect ctl1"),
 	}

@@ -32,8 +32,8 @@ type topology struct {
 // newService is a service that no cluster has at its start.
 const newService = "db"
 
-// isUnfaithful reports whether the model does something else than OpenZiti for a step, once other steps come near it. It
-// makes a copied database out of writes and a later restart. And it takes a member's vote away in one change, where
+// isUnfaithful reports whether the model does something else than OpenZiti for a step, once other steps come near it.
+// It makes a copied database out of writes and a later restart. And it takes a member's vote away in one change, where
 // OpenZiti removes the member and adds it again (HandleAddPeerAsLeader in controller/raft/member.go).
 func (c *topology) isUnfaithful(s step) bool {
 	words := s.words()
