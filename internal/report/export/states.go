@@ -29,19 +29,19 @@ func States(w io.Writer, run *recording.Run) error {
 			"(gyre shrink shortens a failure, and ndjson has no limit)", len(states), size/1e6, int(maxStatesSize/1e6))
 	}
 	out, pairs, views := bufio.NewWriter(w), make([]string, len(tracks)), viewsOf(tracks)
-	out.WriteString(`{"#meta":{"format":"ITF","source":"gyre"},"vars":["time_us","believed"],"states":[`)
+	io.WriteString(out, `{"#meta":{"format":"ITF","source":"gyre"},"vars":["time_us","believed"],"states":[`)
 	for i, changes := range states {
 		for _, c := range changes {
 			pairs[c.track] = c.pair
 		}
 		if i > 0 {
-			out.WriteByte(',')
+			io.WriteString(out, ",")
 		}
 		fmt.Fprintf(out, "\n"+`{"#meta":{"index":%d},"believed":{"#map":[`, i)
 		writeViews(out, views, pairs)
 		fmt.Fprintf(out, `]},"time_us":%d}`, int64(changes[0].at))
 	}
-	out.WriteString("]}\n")
+	io.WriteString(out, "]}\n")
 	return out.Flush()
 }
 
@@ -105,23 +105,23 @@ func viewsOf(tracks []*recording.Track) (views []*view) {
 
 // writeViews writes the entries of a map from each host that has values to a map from their names to them. ITF writes
 // a map as a list of pairs under the key "#map".
-func writeViews(out *bufio.Writer, views []*view, pairs []string) {
+func writeViews(out io.Writer, views []*view, pairs []string) {
 	var written []*view // in the order of their first values
 	for first, v := range views {
 		if pairs[first] == "" || slices.Contains(written, v) {
 			continue
 		}
 		if written != nil {
-			out.WriteByte(',')
+			io.WriteString(out, ",")
 		}
 		written = append(written, v)
-		out.WriteString("[" + v.host + `,{"#map":[` + pairs[first])
+		io.WriteString(out, "[" + v.host + `,{"#map":[` + pairs[first])
 		for _, track := range v.tracks {
 			if track > first && pairs[track] != "" {
-				out.WriteByte(',')
-				out.WriteString(pairs[track])
+				io.WriteString(out, ",")
+				io.WriteString(out, pairs[track])
 			}
 		}
-		out.WriteString("]}]")
+		io.WriteString(out, "]}]")
 	}
 }
