@@ -260,7 +260,7 @@ func (r *File) problem() *campaign.Problem {
 		p.Remedy = "Make these scenarios smaller or shorter."
 	case Faulty:
 		p.Outcome, p.Reason = cli.InternalError, "an assertion of the simulation has failed"
-		p.Remedy = "Report this bug in Gyre, with the files."
+		p.Remedy = "If you have edited the model, check that edit. Otherwise report this bug in Gyre, with the files."
 	case Unreadable:
 		p = campaign.BadFile(r.File, errors.New(p.Detail))
 		p.Outranks = true
