@@ -41,7 +41,7 @@
 //     within seconds. Bursts are usually the first runs to find a bug of the release.
 //   - Two dense scenarios, which are small clusters in which two short timelines overlap. They run with the fixes of
 //     the three most common bugs. A new violation is then tried without those fixes, and counts only if it remains.
-//   - One scenario of the strategy hosts, and what the strategy small would run.
+//   - One scenario of the strategy hosts, and a share of all small scenarios.
 //
 // # Several violations in one run
 //

@@ -14,9 +14,6 @@ import (
 // done, the rest of the search gets most of the time again.
 const earlySeeds, earlyPairsPerSeed, pairsPerSeed, triplesPerSeed = 50, 8, 50, 8
 
-// One seed in so many of the portfolio also runs a longer scenario, since that has other long scenarios of its own.
-const drawnEvery = 4
-
 // shareOf returns which scenarios of the exhaustive search the n-th seed of a campaign runs.
 func shareOf(n, pairs, triples int) (from, to int) {
 	const early = earlySeeds * earlyPairsPerSeed
@@ -30,8 +27,8 @@ func shareOf(n, pairs, triples int) (from, to int) {
 	return before(n), before(n + 1)
 }
 
-// The values of Violation.Extra for the scenarios of package small.
-const kindSmall, kindDrawn = "small", "drawn"
+// kindSmall is Violation.Extra for the scenarios of the exhaustive search.
+const kindSmall = "small"
 
 // smallAlgorithms returns the algorithms that run the exhaustive search, if the campaign has one.
 func (c *Config) smallAlgorithms() []model.Algorithm {
@@ -44,7 +41,7 @@ func (c *Config) smallAlgorithms() []model.Algorithm {
 	return nil
 }
 
-// runSmall adds the share of a seed in the exhaustive search to its result, and perhaps a longer scenario.
+// runSmall adds the share of a seed in the exhaustive search to its result.
 func (c *Config) runSmall(r *seedResult) error {
 	algorithms := c.smallAlgorithms()
 	if algorithms == nil {
@@ -57,15 +54,11 @@ func (c *Config) runSmall(r *seedResult) error {
 		r.small.Triples = to - from
 	}
 	for n := from; n < to; n++ {
-		if err := c.runInEach(r, kindSmall, algorithms, small.Nth(c.First, n)); err != nil {
+		if err := c.runInEach(r, algorithms, small.Nth(c.First, n)); err != nil {
 			return err
 		}
 	}
-	if c.Strategy == "small" || r.seed%drawnEvery != 0 { // With that strategy, the seed's own scenario is drawn.
-		return nil
-	}
-	r.small.Drawn = 1
-	return c.runInEach(r, kindDrawn, algorithms, small.Draw(r.seed))
+	return nil
 }
 
 // CoveredBy returns what the shards with these journals have covered of the exhaustive search. Of several campaigns, it
@@ -96,7 +89,7 @@ func CoveredBy(journals []string) (most small.Coverage) {
 }
 
 // runInEach runs p, unless it is nil, with each of the algorithms that supports it.
-func (c *Config) runInEach(r *seedResult, kind string, algorithms []model.Algorithm, p *plan.Plan) error {
+func (c *Config) runInEach(r *seedResult, algorithms []model.Algorithm, p *plan.Plan) error {
 	for _, a := range algorithms {
 		if p == nil || p.Plays(a) != nil {
 			continue
@@ -105,13 +98,14 @@ func (c *Config) runInEach(r *seedResult, kind string, algorithms []model.Algori
 		if err != nil {
 			return err
 		}
-		r.addExtra(kind, run)
+		r.addExtra(kindSmall, run)
 		r.small.Runs++
 	}
 	return nil
 }
 
-// drawSupported returns the first of a seed's drawn scenarios that the campaign's algorithms support.
+// drawSupported returns the first of a seed's drawn scenarios that the campaign's algorithms support. The
+// portfolio has none of them, because the checks still flag a few wrongly (see docs/measurements.md).
 func (c *Config) drawSupported(seed sim.Seed) *plan.Plan {
 	rng := seed.Stream("supported")
 	for p := small.Draw(seed); ; p = small.Draw(sim.Seed(rng.Next() >> 1)) {

@@ -1,22 +1,17 @@
 package small
 
-import (
-	"fmt"
-
-	"gyre/internal/cli"
-)
+import "fmt"
 
 // Coverage counts the scenarios that a search has run.
 type Coverage struct {
 	Pairs   int `json:"pairs,omitzero"` // of one or two steps
 	Triples int `json:"triples,omitzero"`
-	Drawn   int `json:"drawn,omitzero"`
 	Runs    int `json:"runs,omitzero"` // of all those, in all algorithms
 }
 
 // Add adds the counts of other.
 func (c *Coverage) Add(other Coverage) {
-	*c = Coverage{c.Pairs + other.Pairs, c.Triples + other.Triples, c.Drawn + other.Drawn, c.Runs + other.Runs}
+	*c = Coverage{c.Pairs + other.Pairs, c.Triples + other.Triples, c.Runs + other.Runs}
 }
 
 // String says what has been covered, and within which bounds.
@@ -28,9 +23,5 @@ func (c Coverage) String() string {
 	if c.Triples > 0 {
 		text += fmt.Sprintf(", and %.2f%% of those of three", 100*float64(c.Triples)/float64(Triples()))
 	}
-	text += ", with one seed each (" + bounds() + ")"
-	if c.Drawn > 0 {
-		text += "; beyond those bounds, " + cli.Plural(c.Drawn, "scenario")
-	}
-	return text
+	return text + ", with one seed each (" + bounds() + ")"
 }
