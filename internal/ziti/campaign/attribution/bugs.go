@@ -36,6 +36,7 @@ const (
 // suspects lists the bugs that docs/openziti/open-bugs.md documents. If several fixes remove a violation, the first
 // one counts, so narrow fixes come before those that include them.
 var suspects = []suspect{
+	{79, "same-values", "a router holds back updates for ever, because the answer to a create was lost"},
 	{4, missing + " same-values", "a router considers a terminator created when a controller asks whether it hosts it"},
 	{12, missing + " " + staleAnswer, "a controller confirms a failed create, because its stale copy has the row"},
 	{65, staleAnswer, "a new leader confirms a terminator before it has applied its log"},
@@ -95,7 +96,6 @@ var suspects = []suspect{
 	{74, "same-values", "a terminator that a bind takes over keeps the old cost, precedence and key"},
 	{75, "same-values", "a router creates a terminator again without the cost and precedence of its health check"},
 	{77, "same-values", "a restarted router's terminator keeps the precedence that an earlier health check has set"},
-	{79, "same-values", "a router holds back updates for ever, because the answer to a create was lost"},
 	{78, "same-values no-spin", "an older update of a terminator is written last, and nobody notices"},
 }
 
@@ -118,7 +118,7 @@ func suspectsFor(p *plan.Plan, property string) (list []suspect) {
 
 // broaderFix returns the fix that avoids the situation in which that of s would act, or else that of s.
 func (s suspect) broaderFix() model.Switches {
-	return model.SwitchesOf(cmp.Or(map[model.Suspect]model.Suspect{12: 3, 19: 54, 33: 54, 57: 4}[s.id], s.id))
+	return model.SwitchesOf(cmp.Or(map[model.Suspect]model.Suspect{12: 3, 19: 54, 33: 54, 57: 4, 79: 4}[s.id], s.id))
 }
 
 // followUps returns the fixes of the bugs that OpenZiti's fix of s has brought. They act only together with that.
