@@ -39,7 +39,7 @@ func ShiViz(w io.Writer, run *recording.Run) error {
 		if e.Arrived() && !m.isArrival {
 			clockAtSend[m.event] = slices.Clone(clocks[host])
 		}
-		io.WriteString(out, hostLabel(run, int(host)) + " ")
+		io.WriteString(out, hostLabel(run, int(host))+" ")
 		_, _ = out.Write(appendClock(out.AvailableBuffer(), members, clocks[host])) // Flush returns the error.
 		fmt.Fprintf(out, "\n%s %s\n", m.at.Clock(), strings.ReplaceAll(text, "\n", " "))
 	}

@@ -115,7 +115,7 @@ func writeViews(out io.Writer, views []*view, pairs []string) {
 			io.WriteString(out, ",")
 		}
 		written = append(written, v)
-		io.WriteString(out, "[" + v.host + `,{"#map":[` + pairs[first])
+		io.WriteString(out, "["+v.host+`,{"#map":[`+pairs[first])
 		for _, track := range v.tracks {
 			if track > first && pairs[track] != "" {
 				io.WriteString(out, ",")
