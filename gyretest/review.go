@@ -8,9 +8,9 @@ import (
 
 	"gyre/checker/verdict"
 	"gyre/internal/campaign"
+	"gyre/internal/ziti/campaign/doubt"
 	"gyre/internal/ziti/campaign/excuse"
 	"gyre/internal/ziti/campaign/judge"
-	"gyre/internal/ziti/study/doubt"
 	"gyre/scenarios/plan"
 	"gyre/sim"
 )

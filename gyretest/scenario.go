@@ -15,7 +15,7 @@ import (
 	"gyre/checker"
 	"gyre/internal/cli"
 	"gyre/internal/textfile"
-	"gyre/internal/ziti/study/vacuity"
+	"gyre/internal/ziti/campaign/vacuity"
 	"gyre/model/router"
 	"gyre/scenarios"
 	"gyre/scenarios/corpusfile"

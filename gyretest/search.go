@@ -10,7 +10,7 @@ import (
 
 	"gyre/internal/cli"
 	"gyre/internal/ziti/campaign/judge"
-	"gyre/internal/ziti/study/vacuity"
+	"gyre/internal/ziti/campaign/vacuity"
 	"gyre/internal/zitibase/facts"
 	"gyre/model"
 	"gyre/model/router"

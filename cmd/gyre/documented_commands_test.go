@@ -92,7 +92,7 @@ func isSynopsis(line string) bool {
 var designNotes = []string{
 	"internal/gosim/dpor/README.md", "internal/gosim/program/disk/README.md",
 	"internal/gosim/program/flow/README.md", "internal/ziti/README.md", "internal/ziti/campaign/baseline/README.md",
-	"internal/ziti/study/doubt/README.md", "internal/zitibase/gossip/README.md",
+	"internal/ziti/campaign/doubt/README.md", "internal/zitibase/gossip/README.md",
 }
 
 // pagesWithCommands changes to the root of the repository and returns the manual and the other pages with commands.

@@ -18,7 +18,7 @@ const evaluator = "internal/ziti/campaign/judge"
 var stepsOfAVerdict = map[string][]string{
 	"gyre/internal/ziti/campaign/excuse":      {"Test", "Separate"},
 	"gyre/internal/ziti/campaign/attribution": {"Violations", "Bugs"},
-	"gyre/internal/ziti/study/doubt":          {"Violations", "Races"},
+	"gyre/internal/ziti/campaign/doubt":       {"Violations", "Races"},
 }
 
 // callersBesidesTheEvaluator has the reason for each file that takes such a step, asks porcupine, or keeps the outcome of
@@ -36,7 +36,7 @@ var callersBesidesTheEvaluator = map[string]string{
 	"internal/ziti/campaign/regression/save.go: play.Run":       "saves a failure that has its verdict",
 	"internal/ziti/campaign/shrinkfile/shrinkfile.go: play.Run": "saves and resumes a failure that has its verdict",
 	"internal/ziti/campaign/small/list.go: play.Run":            "tells steps apart by their runs, without checks",
-	"internal/ziti/study/doubt/trials.go: play.Run":             "caches the evaluator's runs",
+	"internal/ziti/campaign/doubt/trials.go: play.Run":          "caches the evaluator's runs",
 	"internal/ziti/study/certificate/verify.go: play.Run":       "must not depend on the checks",
 	"internal/ziti/study/exhaust/exhaust.go: play.Run":          "tries orders, which fit no other scenario",
 	"internal/ziti/study/catalogue/catalogue.go: play.Run":      "compares a run with and without one documented bug",

@@ -18,6 +18,9 @@ var decideVerdicts = []string{"checker", "gyretest", "internal/ziti/campaign", "
 var namesBugs = map[string]string{
 	"internal/ziti/campaign/attribution/titles.go":   "is the table of the names of fixed bugs",
 	"internal/ziti/campaign/attribution/diagnose.go": "names the bug of an old release in a report",
+	"internal/ziti/campaign/doubt/faults.go":         "is the table of the faults that the model does not simulate",
+	"internal/ziti/campaign/doubt/gaps.go":           "is the table of the gaps of the model, by version",
+	"internal/ziti/campaign/doubt/latent.go":         "switches on the races that the model leaves to luck",
 	"internal/ziti/campaign/drill/moves.go":          "lists the bugs that drills provoke",
 	"internal/ziti/campaign/fuzz/extras.go":          "chooses what is searched",
 	"internal/ziti/campaign/judge/control.go":        "is about users' registries, which only a name excuses",

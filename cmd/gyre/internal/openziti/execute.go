@@ -7,8 +7,8 @@ import (
 
 	"gyre/internal/cli"
 	"gyre/internal/textfile"
+	"gyre/internal/ziti/campaign/vacuity"
 	"gyre/internal/ziti/report/runreport"
-	"gyre/internal/ziti/study/vacuity"
 	"gyre/model"
 	"gyre/scenarios/generate"
 	"gyre/scenarios/plan"

@@ -13,7 +13,7 @@ import (
 	"gyre/internal/cli"
 	"gyre/internal/ziti/campaign/attribution"
 	"gyre/internal/ziti/campaign/corpus"
-	"gyre/internal/ziti/study/vacuity"
+	"gyre/internal/ziti/campaign/vacuity"
 	"gyre/internal/ziti/trial"
 	"gyre/scenarios/play"
 	"gyre/sim"

@@ -7,9 +7,9 @@ import (
 
 	"gyre/checker/verdict"
 	"gyre/internal/ziti/campaign/attribution"
+	"gyre/internal/ziti/campaign/doubt"
 	"gyre/internal/ziti/campaign/excuse"
 	"gyre/internal/ziti/campaign/repeats"
-	"gyre/internal/ziti/study/doubt"
 	"gyre/internal/ziti/trial"
 	"gyre/scenarios/play"
 	"gyre/sim"

@@ -4,7 +4,7 @@ import (
 	"gyre/checker/linear"
 	"gyre/internal/campaign"
 	"gyre/internal/cli"
-	"gyre/internal/ziti/study/doubt"
+	"gyre/internal/ziti/campaign/doubt"
 	"gyre/scenarios/play"
 	"gyre/sim"
 )

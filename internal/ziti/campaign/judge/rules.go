@@ -5,7 +5,7 @@ import (
 
 	"gyre/checker/verdict"
 	"gyre/internal/ziti/campaign/attribution"
-	"gyre/internal/ziti/study/doubt"
+	"gyre/internal/ziti/campaign/doubt"
 	"gyre/internal/ziti/trial"
 	"gyre/scenarios/plan"
 	"gyre/scenarios/play"

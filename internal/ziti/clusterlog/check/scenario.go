@@ -9,10 +9,10 @@ import (
 	"gyre/checker/verdict"
 	"gyre/internal/cli"
 	"gyre/internal/safefile"
+	"gyre/internal/ziti/campaign/doubt"
 	"gyre/internal/ziti/clusterlog/eventlog"
 	"gyre/internal/ziti/clusterlog/oscillation"
 	"gyre/internal/ziti/clusterlog/reproduce"
-	"gyre/internal/ziti/study/doubt"
 )
 
 // makeScenario implements --reproduce. It builds a scenario that imitates the worst violation at a known router, saves

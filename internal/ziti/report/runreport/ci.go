@@ -7,8 +7,8 @@ import (
 	"gyre/checker/verdict"
 	"gyre/internal/cli"
 	"gyre/internal/report/ci"
+	"gyre/internal/ziti/campaign/doubt"
 	"gyre/internal/ziti/campaign/explanation"
-	"gyre/internal/ziti/study/doubt"
 )
 
 // AddTo adds a case to a CI report for each property in each run. If the scenario's expectations apply, they decide as

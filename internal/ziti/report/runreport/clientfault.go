@@ -7,8 +7,8 @@ import (
 	"strings"
 
 	"gyre/checker/verdict"
+	"gyre/internal/ziti/campaign/doubt"
 	"gyre/internal/ziti/campaign/judge"
-	"gyre/internal/ziti/study/doubt"
 	"gyre/internal/zitibase/facts"
 	"gyre/model"
 	"gyre/scenarios/plan"

@@ -7,7 +7,7 @@ import (
 	"slices"
 
 	"gyre/internal/cli"
-	"gyre/internal/ziti/study/doubt"
+	"gyre/internal/ziti/campaign/doubt"
 )
 
 // These are said of a run that violates nothing.

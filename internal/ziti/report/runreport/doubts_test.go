@@ -4,7 +4,7 @@ import (
 	"slices"
 	"testing"
 
-	"gyre/internal/ziti/study/doubt"
+	"gyre/internal/ziti/campaign/doubt"
 	"gyre/internal/ziti/testkit/plantest"
 	"gyre/model"
 	"gyre/scenarios/plan"

@@ -7,8 +7,8 @@ import (
 
 	"gyre/checker/verdict"
 	"gyre/internal/cli"
+	"gyre/internal/ziti/campaign/doubt"
 	"gyre/internal/ziti/campaign/explanation"
-	"gyre/internal/ziti/study/doubt"
 	"gyre/internal/ziti/trial"
 	"gyre/internal/zitibase/steering"
 	"gyre/scenarios/play"

@@ -8,7 +8,7 @@ import (
 
 	"gyre/checker/verdict"
 	"gyre/internal/cli"
-	"gyre/internal/ziti/study/doubt"
+	"gyre/internal/ziti/campaign/doubt"
 	"gyre/model"
 	"gyre/scenarios"
 	"gyre/scenarios/play"

@@ -7,10 +7,10 @@ import (
 
 	"gyre/checker/verdict"
 	"gyre/internal/explain"
+	"gyre/internal/ziti/campaign/doubt"
 	"gyre/internal/ziti/campaign/explanation"
 	"gyre/internal/ziti/study/advice"
 	"gyre/internal/ziti/study/coldstart"
-	"gyre/internal/ziti/study/doubt"
 	"gyre/model"
 	"gyre/scenarios/play"
 	"gyre/sim"

@@ -3,7 +3,7 @@ package runreport
 import (
 	"strings"
 
-	"gyre/internal/ziti/study/vacuity"
+	"gyre/internal/ziti/campaign/vacuity"
 )
 
 // notes warns of settings that decide run o, or have no effect on it, in a way that a user would not expect.

@@ -5,7 +5,7 @@ import (
 	"testing"
 
 	"gyre/checker/verdict"
-	"gyre/internal/ziti/study/doubt"
+	"gyre/internal/ziti/campaign/doubt"
 	"gyre/internal/ziti/testkit/plantest"
 	"gyre/internal/zitibase/outage"
 	"gyre/model"

@@ -9,10 +9,10 @@ import (
 	"time"
 
 	"gyre/internal/parallel"
+	"gyre/internal/ziti/campaign/doubt"
 	"gyre/internal/ziti/campaign/fuzz"
 	"gyre/internal/ziti/campaign/judge"
 	"gyre/internal/ziti/study/advice"
-	"gyre/internal/ziti/study/doubt"
 	"gyre/internal/zitibase/steering"
 	"gyre/model"
 	"gyre/scenarios/plan"

@@ -7,7 +7,7 @@ import (
 
 	"gyre/internal/cli"
 	"gyre/internal/parallel"
-	"gyre/internal/ziti/study/vacuity"
+	"gyre/internal/ziti/campaign/vacuity"
 	"gyre/scenarios/plan"
 	"gyre/scenarios/play"
 	"gyre/sim"

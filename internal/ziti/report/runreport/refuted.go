@@ -8,10 +8,10 @@ import (
 
 	"gyre/checker/verdict"
 	"gyre/internal/cli"
+	"gyre/internal/ziti/campaign/doubt"
 	"gyre/internal/ziti/campaign/excuse"
 	"gyre/internal/ziti/campaign/judge"
 	"gyre/internal/ziti/study/advice"
-	"gyre/internal/ziti/study/doubt"
 )
 
 // This file has package judge decide on the runs, and reports its experiments.

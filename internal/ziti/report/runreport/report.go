@@ -13,9 +13,9 @@ import (
 	"gyre/internal/cli"
 	"gyre/internal/display"
 	"gyre/internal/trace"
+	"gyre/internal/ziti/campaign/doubt"
 	"gyre/internal/ziti/campaign/judge"
 	"gyre/internal/ziti/study/advice"
-	"gyre/internal/ziti/study/doubt"
 	"gyre/scenarios/plan"
 	"gyre/scenarios/play"
 )

@@ -8,8 +8,8 @@ import (
 	"gyre/checker/verdict"
 	"gyre/internal/cli"
 	"gyre/internal/display"
+	"gyre/internal/ziti/campaign/vacuity"
 	"gyre/internal/ziti/study/coldstart"
-	"gyre/internal/ziti/study/vacuity"
 	"gyre/scenarios/play"
 	"gyre/sim"
 )

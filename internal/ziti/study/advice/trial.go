@@ -7,8 +7,8 @@ import (
 	"strings"
 
 	"gyre/checker/verdict"
+	"gyre/internal/ziti/campaign/doubt"
 	"gyre/internal/ziti/campaign/judge"
-	"gyre/internal/ziti/study/doubt"
 	"gyre/model"
 	"gyre/scenarios/generate"
 	"gyre/scenarios/plan"

@@ -8,7 +8,7 @@ import (
 	"strings"
 
 	"gyre/checker/verdict"
-	"gyre/internal/ziti/study/doubt"
+	"gyre/internal/ziti/campaign/doubt"
 	"gyre/internal/zitibase/facts"
 	"gyre/model"
 	"gyre/scenarios/play"

@@ -6,7 +6,7 @@ import (
 	"slices"
 	"strings"
 
-	"gyre/internal/ziti/study/doubt"
+	"gyre/internal/ziti/campaign/doubt"
 	"gyre/internal/zitibase/facts"
 	"gyre/model"
 	"gyre/scenarios/plan"

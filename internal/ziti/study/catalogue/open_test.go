@@ -11,7 +11,7 @@ import (
 	"gyre/internal/testkit/longtest"
 	"gyre/internal/ziti/campaign/attribution"
 	"gyre/internal/ziti/campaign/compare"
-	"gyre/internal/ziti/study/doubt"
+	"gyre/internal/ziti/campaign/doubt"
 	"gyre/internal/zitibase/facts"
 	"gyre/model"
 	"gyre/scenarios"

@@ -12,9 +12,9 @@ import (
 	"gyre/checker/verdict"
 	"gyre/internal/cli"
 	"gyre/internal/display"
+	"gyre/internal/ziti/campaign/doubt"
 	"gyre/internal/ziti/campaign/judge"
-	"gyre/internal/ziti/study/doubt"
-	"gyre/internal/ziti/study/vacuity"
+	"gyre/internal/ziti/campaign/vacuity"
 	"gyre/scenarios/plan"
 	"gyre/scenarios/play"
 )

@@ -8,7 +8,7 @@ import (
 	"gyre/checker/verdict"
 	"gyre/internal/testkit/check"
 	"gyre/internal/ziti/campaign/judge"
-	"gyre/internal/ziti/study/vacuity"
+	"gyre/internal/ziti/campaign/vacuity"
 	"gyre/scenarios/plan"
 	"gyre/scenarios/play"
 	"gyre/sim"

@@ -9,7 +9,9 @@ import (
 )
 
 // Pages are the documents that name versions, from the root of the tree.
-var Pages = []string{"docs/openziti/symptoms.md", "docs/openziti/open-bugs.md", "internal/ziti/study/doubt/README.md"}
+var Pages = []string{
+	"docs/openziti/symptoms.md", "docs/openziti/open-bugs.md", "internal/ziti/campaign/doubt/README.md",
+}
 
 // derived matches what is written from the tables in a page: the text before a comment that names it, as in
 //
