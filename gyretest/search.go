@@ -10,6 +10,7 @@ import (
 
 	"gyre/internal/cli"
 	"gyre/internal/ziti/campaign/judge"
+	"gyre/internal/ziti/campaign/samecause"
 	"gyre/internal/ziti/campaign/vacuity"
 	"gyre/internal/zitibase/facts"
 	"gyre/model"
@@ -155,7 +156,7 @@ func (s *search) shrink(f *HostingFinding, keep func(*plan.Plan) bool, stop func
 		}
 	}
 	s.panicked, options.KeepNames = nil, s.given != nil
-	shrinker := judge.Shrinker{Policy: s.policy(), Case: judge.Case{Run: s.Run}}
+	shrinker := samecause.Shrinker{Policy: s.policy(), Case: judge.Case{Run: s.Run}}
 	if small, _, err := shrinker.Shrink(context.Background(), f.Plan, options); err == nil { // otherwise keep the plan
 		f.Plan = small
 	}

@@ -26,6 +26,7 @@ var stepsOfAVerdict = map[string][]string{
 var callersBesidesTheEvaluator = map[string]string{
 	"internal/ziti/campaign/explanation/report.go: CrossCheck": "quotes porcupine about a failure that has its verdict",
 	"internal/ziti/campaign/corpus/witness.go: CrossCheck":     "refuses to save a violation that porcupine contradicts",
+	"internal/ziti/campaign/samecause/alone.go: Bugs":          "keeps further bugs out of a failure that has its verdict",
 
 	"cmd/gyre/internal/openziti/trace.go: play.Run":             "prints the events of a run without checks",
 	"gyretest/search.go: play.Run":                              "counts the events of the evaluator's runs",

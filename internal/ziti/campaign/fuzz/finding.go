@@ -21,6 +21,7 @@ import (
 	"gyre/internal/ziti/campaign/judge"
 	"gyre/internal/ziti/campaign/regression"
 	"gyre/internal/ziti/campaign/replay"
+	"gyre/internal/ziti/campaign/samecause"
 	"gyre/internal/ziti/study/advice"
 	"gyre/scenarios/corpusfile"
 	"gyre/scenarios/plan"
@@ -182,7 +183,7 @@ func (s *subject) Shrink(ctx context.Context, failed *failure, _ func()) {
 			chosen = append(chosen, set)
 		}
 	}
-	shrinker := judge.Shrinker{
+	shrinker := samecause.Shrinker{
 		Policy: c.policy(), Case: c.caseOf(nil, play.Options{}), Ruling: judge.Ruling{Violation: f.Violation},
 	}
 	small, stats, err := shrinker.Shrink(ctx, f.Plan, shrink.Options{

@@ -94,7 +94,7 @@ func (p Policy) Judge(ctx context.Context, c Case) (*Decision, error) {
 // Causes returns the violations of the given properties in a run, as a search classifies them: one for each bug behind
 // a property, and one without a bug for a property that has no name.
 func Causes(o *play.Outcome, run trial.RunFunc, properties ...string) (all []attribution.Violation) {
-	return about(context.Background(), Case{Run: run}, o).causesOf(properties)
+	return About(context.Background(), Case{Run: run}, o).causesOf(properties)
 }
 
 // ruleOn returns the rulings on one run: on the built-in properties, the excesses of a registry, and the user's checks.

@@ -92,8 +92,8 @@ func Evaluate(ctx context.Context, c Case) (*Evidence, error) {
 	return e, nil
 }
 
-// about is Evaluate for a run that has been made.
-func about(ctx context.Context, c Case, o *play.Outcome) *Evidence {
+// About is Evaluate for a run that has been made.
+func About(ctx context.Context, c Case, o *play.Outcome) *Evidence {
 	c.Outcome = o
 	e, _ := Evaluate(ctx, c) // Only making the run can fail.
 	return e

@@ -1,10 +1,10 @@
 // Package judge gives the verdict on a scenario in the model of OpenZiti, for the commands and for package gyretest.
 // Code that only prints a run, or compares it with a real cluster or with other orders of its messages, runs it itself.
 // [Evaluate] turns a [Case] into [Evidence], and does not know who asks. [Policy.Decide] applies the rules to that, and
-// says which violations count, which are known, and what is undecided. A [Shrinker] shrinks a failure without changing
-// its cause, [Groups] and [Lead] make one finding of several violations, and [WhyNotFixed] and [Variant] decide whether
-// a saved failure is fixed. A caller keeps its flags, printing, files, journal, baseline and strategies, the mapping of
-// results to its messages and exit codes, and the check that the user's code is deterministic.
+// says which violations count, which are known, and what is undecided. [Groups] and [Lead] make one finding of several
+// violations, and [WhyNotFixed] and [Variant] decide whether a saved failure is fixed. Package samecause shrinks a
+// failure without changing its ruling. A caller keeps its flags, printing, files, journal, baseline and strategies, the
+// mapping of results to its messages and exit codes, and the check that the user's code is deterministic.
 //
 // A violation counts unless a rule excuses it. The rules are one ordered table, and the first that applies decides.
 // That the scenario passes with another seed is never an excuse. Package campaign then applies the excuses that every
@@ -36,9 +36,6 @@
 //   - A violation in such a longer run, or in one without the excusing steps, does not count in the baseline's rates.
 //   - A search only counts a run that stays unknown, unless all its runs are unknown, or it tests a user's registry or
 //     check. A violation of no-storm or no-spin explains a limit of the simulator, again except for those.
-//   - A shrunk scenario has the same violation, from the same known bugs or from none. With a user's registry, it still
-//     counts. A user's check still names the same services and nodes, and still passes with a correct algorithm, or
-//     without the steps, if it did.
 package judge
 
 import (
@@ -150,7 +147,7 @@ func Drill(d *drill.Drill, a model.Algorithm, run trial.RunFunc) (*drill.Failure
 	}
 	var rulings []Ruling
 	if first := own.Failure; first != nil {
-		e := about(context.Background(), Case{Run: run, drill: d, drillFailure: first.Name}, own.Outcome)
+		e := About(context.Background(), Case{Run: run, drill: d, drillFailure: first.Name}, own.Outcome)
 		decision := Policy{Use: Drills}.Decide(e)
 		rulings = decision.Rulings
 		if decision.Fails() || e.Err != nil {

@@ -112,7 +112,7 @@ func quickly(a model.Algorithm) play.Options {
 // harmless was under way.
 func (r *runner) addFurtherRuns(o *compare.Observation, a model.Algorithm) {
 	passes := r.first.Violated() == nil
-	e := about(context.Background(), Case{Options: quickly(a), Run: r.run}, r.first)
+	e := About(context.Background(), Case{Options: quickly(a), Run: r.run}, r.first)
 	d := Policy{Use: Compare, IsGenerated: passes, ScenarioOnly: r.Limits != ""}.Decide(e)
 	for _, reduced := range d.Reduced {
 		x := reduced.Refutation

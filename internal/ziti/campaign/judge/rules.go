@@ -128,6 +128,12 @@ func RuleOf(use Use, v attribution.Violation) *Rule {
 	return (&Decision{Evidence: new(Evidence), policy: Policy{Use: use}}).firstRule(afterAttribution(), v)
 }
 
+// ExcusesAnyCause reports whether a violation has one of the excuses that do not depend on its cause.
+func (p Policy) ExcusesAnyCause(e *Evidence, b verdict.Bucket) bool {
+	rules := slices.DeleteFunc(Rules(), func(r Rule) bool { return r.Name != Gap && r.Name != staleAnswer })
+	return (&Decision{Evidence: e, policy: p}).firstRule(rules, attribution.Violation{Bucket: b}) != nil
+}
+
 func always(*Decision, attribution.Violation) bool { return true }
 
 func isDocumented(_ *Decision, v attribution.Violation) bool { return v.IsDocumented() }

@@ -13,6 +13,7 @@ import (
 	"gyre/internal/ziti/campaign/corpus"
 	"gyre/internal/ziti/campaign/drill"
 	"gyre/internal/ziti/campaign/judge"
+	"gyre/internal/ziti/campaign/samecause"
 	"gyre/internal/ziti/trial"
 	"gyre/model"
 	"gyre/scenarios/corpusfile"
@@ -237,7 +238,7 @@ func (m *Maker) OfViolation(p *plan.Plan, v attribution.Violation, found string)
 	}
 	const maxEvents = 10 * baseline.RunEvents
 	run, isOver := m.budgeted()
-	shrinker := judge.Shrinker{Policy: judge.Policy{Use: judge.Replay}, Case: judge.Case{Run: run}}
+	shrinker := samecause.Shrinker{Policy: judge.Policy{Use: judge.Replay}, Case: judge.Case{Run: run}}
 	small, _, err := shrinker.Shrink(context.Background(), p, shrink.Options{
 		Options: play.Options{Algorithm: a, Events: maxEvents, Lean: true, Hush: true},
 		Bucket:  v.Bucket, Stop: isOver, Budget: shrinkRuns,

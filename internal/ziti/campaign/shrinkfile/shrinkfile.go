@@ -22,6 +22,7 @@ import (
 	"gyre/internal/ziti/campaign/corpus"
 	"gyre/internal/ziti/campaign/judge"
 	"gyre/internal/ziti/campaign/regression"
+	"gyre/internal/ziti/campaign/samecause"
 	"gyre/model"
 	"gyre/scenarios"
 	"gyre/scenarios/corpusfile"
@@ -43,7 +44,7 @@ type Job struct {
 	Notes   []string        // Notes are the comment lines of the input that people wrote. The output keeps them.
 
 	Base     judge.Base // Base is nil unless the model has been edited.
-	shrinker judge.Shrinker
+	shrinker samecause.Shrinker
 
 	from   int    // from is the number of directives before shrinking.
 	origin string // origin is a line in the output file that identifies the input and the algorithm.
@@ -80,7 +81,7 @@ func (s *Job) Run(w, errs io.Writer) error {
 		})
 		saveErr = s.save(p)
 	}
-	s.shrinker = judge.Shrinker{
+	s.shrinker = samecause.Shrinker{
 		Policy: judge.Policy{Use: judge.Shrink}, Case: judge.Case{Run: play.Run, Base: s.Base}, RulesFirst: true,
 	}
 	best, stats, err := s.shrinker.Shrink(ctx, s.Plan, shrink.Options{

@@ -1,4 +1,4 @@
-package judge
+package samecause
 
 import (
 	"slices"
@@ -6,6 +6,7 @@ import (
 
 	"gyre/checker/verdict"
 	"gyre/internal/testkit/check"
+	"gyre/internal/ziti/campaign/judge"
 	"gyre/internal/ziti/testkit/plantest"
 	"gyre/scenarios/play"
 	"gyre/scenarios/shrink"
@@ -19,7 +20,7 @@ func TestShrunkScenarioEndsBeforeALaterSpin(t *testing.T) {
 	before := plantest.Play(t, p, "ziti-1.1.8", options).Explain()
 	check.Equal(t, "the original spins", before.Breaks("no-spin"), true)
 	i := slices.IndexFunc(before.Buckets, func(b verdict.Bucket) bool { return b.Property == play.Linearizable })
-	s := Shrinker{Case: Case{Run: play.Run}}
+	s := Shrinker{Case: judge.Case{Run: play.Run}}
 	small, _, err := s.Shrink(t.Context(), p, shrink.Options{Options: options, Bucket: before.Buckets[i]})
 	check.Must(t, err)
 	after := plantest.Play(t, small, "ziti-1.1.8", options)

@@ -1,4 +1,10 @@
-package judge
+// Package samecause shrinks a failing scenario of the model without changing the cause of its failure. Package shrink
+// keeps only the violation, and this one adds the conditions that need a verdict or the name of a bug.
+//
+// A shrunk scenario has the same violation, from the same known bugs or from none. With a user's registry, it still
+// counts. A user's check still names the same services and nodes, and still passes with a correct algorithm, or without
+// the steps, if it did.
+package samecause
 
 import (
 	"context"
@@ -7,6 +13,7 @@ import (
 	"gyre/checker"
 	"gyre/checker/verdict"
 	"gyre/internal/ziti/campaign/attribution"
+	"gyre/internal/ziti/campaign/judge"
 	"gyre/scenarios/plan"
 	"gyre/scenarios/play"
 	"gyre/scenarios/shrink"
@@ -14,11 +21,11 @@ import (
 
 // A Shrinker shrinks a failing scenario without changing the cause of its failure, or its ruling.
 type Shrinker struct {
-	Policy Policy
-	Case   Case // says how to run a scenario, and what to compare it with
+	Policy judge.Policy
+	Case   judge.Case // says how to run a scenario, and what to compare it with
 	// Ruling is that on the failure, of which shrinking needs only the Violation. With RulesFirst, it is filled in from
 	// the first run, and Err if that has one.
-	Ruling     Ruling
+	Ruling     judge.Ruling
 	RulesFirst bool
 	Err        error
 
@@ -38,7 +45,7 @@ func (s *Shrinker) Shrink(ctx context.Context, p *plan.Plan, o shrink.Options) (
 		keeps = s.checkFailsAlike(p, runOptions)
 	case runOptions.Registry != nil: // The fixes that tell causes apart are not in it.
 		runOptions.Checks, runOptions.Observers = nil, nil
-		o.Options.Checks, o.OnlyKeep, keeps = nil, ExcessOf(o.Bucket) != "", s.stillCounts(ctx, runOptions)
+		o.Options.Checks, o.OnlyKeep, keeps = nil, judge.ExcessOf(o.Bucket) != "", s.stillCounts(ctx, runOptions)
 	default:
 		o.Options.Checks, keeps = nil, s.hasSameCause(ctx)
 		return s.shrinkToOneBug(p, o, keeps)
@@ -51,7 +58,7 @@ func (s *Shrinker) Shrink(ctx context.Context, p *plan.Plan, o shrink.Options) (
 // stillCounts returns the condition that a registry is blamed for the failure.
 func (s *Shrinker) stillCounts(ctx context.Context, options play.Options) func(*play.Outcome) bool {
 	return func(o *play.Outcome) bool {
-		d, err := s.Policy.Judge(ctx, Case{Plan: o.Plan, Options: options, Run: s.Case.Run})
+		d, err := s.Policy.Judge(ctx, judge.Case{Plan: o.Plan, Options: options, Run: s.Case.Run})
 		return err == nil && d.Counted(s.bucket) != nil
 	}
 }
@@ -63,28 +70,21 @@ func (s *Shrinker) hasSameCause(ctx context.Context) func(*play.Outcome) bool {
 	property := s.bucket.Property
 	isSame := attribution.SameCause(property, s.Case.Run)
 	return func(o *play.Outcome) bool {
-		e := about(ctx, s.Case, o)
+		e := judge.About(ctx, s.Case, o)
 		if s.RulesFirst && s.Ruling.Rule == nil {
 			s.Ruling, s.Err = s.Policy.Decide(e).Rulings[0], e.Err
 		}
-		if !s.isStillRuledOn(e) || !isSame(o) {
+		if !s.NeedsEdit() && s.Policy.ExcusesAnyCause(e, s.bucket) || !isSame(o) {
 			return false
 		}
 		if s.Case.Base == nil { // If the edit is needed, it has been committed since.
 			return !s.NeedsEdit()
 		}
-		isKnown := s.RulesFirst && !s.Ruling.Rule.Counts && s.Ruling.Rule.Name != SwitchedOn
+		isKnown := s.RulesFirst && !s.Ruling.Rule.Counts && s.Ruling.Rule.Name != judge.SwitchedOn
 		if !isKnown && !s.NeedsEdit() {
 			return true
 		}
 		isShared, err := s.Case.Base.Has(ctx, o, property)
 		return err == nil && isShared == isKnown
 	}
-}
-
-// isStillRuledOn reports whether a violation is free of the excuses that do not depend on its cause.
-func (s *Shrinker) isStillRuledOn(e *Evidence) bool {
-	rules := slices.DeleteFunc(Rules(), func(r Rule) bool { return r.Name != Gap && r.Name != staleAnswer })
-	d := &Decision{Evidence: e, policy: s.Policy}
-	return s.NeedsEdit() || d.firstRule(rules, attribution.Violation{Bucket: s.bucket}) == nil
 }
