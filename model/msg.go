@@ -37,7 +37,7 @@ const (
 	//   - Code: OK if the row exists now. Busy asks to try again soon. After any other code, or without a reply,
 	//     the row may exist or not
 	//   - Token and Index: in ziti-1.0.0, both are the session of the terminator. With Mismatch, Index may be
-	//     the other id
+	//     the other id. With the fix for S09, Index is the log index of a write that only the leader has applied
 	//   - N: in a crowded cluster (Config.Crowded), the milliseconds that the request has waited for the rate limiter
 	//   - Aux: in the reference, the log index of the write, or with Stale the newer generation. With some fixes of
 	//     suspects, the pause before a refused create is repeated

@@ -3,6 +3,7 @@ package router
 import (
 	"gyre/model"
 	"gyre/model/hosting"
+	"gyre/model/hosting/core"
 	"gyre/model/internal/optional"
 	"gyre/sim"
 )
@@ -11,6 +12,10 @@ var (
 	_ optional.OfflineQueuer  = env{}
 	_ optional.DeleteTracker  = env{}
 	_ optional.ControllerRing = env{}
+	_ core.Desirer            = env{}
+	_ core.Doorman            = env{}
+	_ core.FixRecorder        = env{}
+	_ core.Namer              = env{}
 )
 
 // env is what the hosting registry sees of its router. It implements hosting.Env.

@@ -120,6 +120,8 @@ type Recorded interface {
 	CloseRow(keys []Key)
 	// CloseReplaced closes the first handle of a service that was hosted twice.
 	CloseReplaced(key Key)
+	// Passing reports whether a re-establish pass is in its first pause.
+	Passing() bool
 	JobLister
 }
 

@@ -154,7 +154,7 @@ func (r *registry) endPass() {
 	r.env.Go(model.Msg{Kind: model.Task, Aux: passEnded})
 }
 
-// Passing reports whether a re-establish pass is in its first pause. Only calibration asks.
+// Passing implements Recorded.
 func (r *registry) Passing() bool { return r.phase == pausing }
 
 func (l *reestablisher) canon(c *sim.Canon) {

@@ -72,8 +72,7 @@ func (p *replayer) prepareStep() {
 // observeStep runs after each step of the router and logs two events that show only as changes of its state: it
 // began a pass to re-create its terminators, or slots of its rate limiter expired.
 func (p *replayer) observeStep() {
-	// Passing reports whether such a pass is under way; not every registry has the method.
-	registry, ok := p.registry.Registry.(interface{ Passing() bool })
+	registry, ok := p.registry.Registry.(hosting.Recorded)
 	passing := ok && registry.Passing()
 	if passing && !p.reestablishing {
 		p.logEvent(noTerminator, Event{Event: "reestablish-begin"})

@@ -1,0 +1,12 @@
+package loop
+
+import "gyre/model/hosting/core"
+
+// Callers find these by a type assertion, which would fail silently if a method were renamed.
+var (
+	_ core.Looker    = (*registry)(nil)
+	_ core.Recorded  = (*registry)(nil)
+	_ core.Recreator = (*registry)(nil)
+	_ core.Sleeper   = (*registry)(nil)
+	_ core.Waiter    = (*registry)(nil)
+)
