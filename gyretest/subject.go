@@ -55,6 +55,11 @@ func newSubject(s *search, o *intest.Options) *subject {
 	return t
 }
 
+// A timedTest knows when -timeout ends it. A benchmark does not.
+type timedTest interface{ Deadline() (time.Time, bool) }
+
+var _ timedTest = (*testing.T)(nil)
+
 // test runs the campaign of a search, and reports to t. It returns the options that the flags have chosen.
 func (s *search) test(t testing.TB) *intest.Options {
 	t.Helper()
@@ -73,7 +78,7 @@ func (s *search) test(t testing.TB) *intest.Options {
 		s.builtin = nil
 	}
 	subject := newSubject(s, options)
-	if timed, ok := t.(interface{ Deadline() (time.Time, bool) }); ok {
+	if timed, ok := t.(timedTest); ok {
 		if deadline, ok := timed.Deadline(); ok { // The rest of the time is for the last run, and for the report.
 			subject.deadline = deadline.Add(-min(time.Until(deadline)/4, 30*time.Second))
 		}

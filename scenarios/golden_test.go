@@ -16,6 +16,7 @@ import (
 
 	"gyre/checker/linear"
 	"gyre/checker/verdict"
+	"gyre/internal/harness"
 	"gyre/internal/zitibase/steering"
 	"gyre/internal/zitibase/survey"
 	"gyre/model"
@@ -240,6 +241,7 @@ func goldenRun(t *testing.T, words []string, n sim.Seed) result {
 	p.Seed += n
 	var states []uint64
 	scout, sites := survey.NewScout(p), survey.NewSurvey(p)
+	var _ harness.SelectiveObserver = scout // Otherwise no heartbeat would be skipped.
 	options.Observers = []sim.Observer[model.Msg]{scout}
 	if words[2] != "fast" { // heartbeats are not skipped if anybody watches every event
 		options.Observers = append(options.Observers, sites)

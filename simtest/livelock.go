@@ -19,10 +19,15 @@ type NoCanon struct{}
 // Canon implements sim.Canonical.
 func (NoCanon) Canon(*sim.Canon) {}
 
+// Only NoCanon and the types that embed it implement noCanonEmbedder.
+type noCanonEmbedder interface{ hasNoCanon() }
+
+var _ noCanonEmbedder = NoCanon{}
+
 func (NoCanon) hasNoCanon() {}
 
 func embedsNoCanon(v any) bool {
-	_, ok := v.(interface{ hasNoCanon() })
+	_, ok := v.(noCanonEmbedder)
 	return ok
 }
 

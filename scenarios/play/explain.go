@@ -6,6 +6,7 @@ import (
 
 	"gyre/checker/explain"
 	"gyre/checker/verdict"
+	"gyre/internal/harness"
 	"gyre/internal/messageclass"
 	"gyre/internal/zitibase/steering"
 	"gyre/model"
@@ -88,6 +89,8 @@ type prefixRecording struct {
 	*explain.Recording
 	through uint64
 }
+
+var _ harness.SelectiveObserver = (*prefixRecording)(nil)
 
 func (r *prefixRecording) complete() bool { return r.Steps() >= r.through }
 

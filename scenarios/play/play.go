@@ -258,7 +258,7 @@ func (r *runner) addObservers(w *sim.World[model.Msg]) {
 	}
 	for _, o := range r.options.Observers {
 		var interest sim.Interest
-		if o, ok := o.(interface{ Interest() sim.Interest }); ok {
+		if o, ok := o.(harness.SelectiveObserver); ok {
 			interest = o.Interest()
 		}
 		w.ObserveOnly(o, interest)

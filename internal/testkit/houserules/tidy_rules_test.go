@@ -255,6 +255,10 @@ func (h *ruleChecker) checkStatements(dir string, f *ast.File) {
 			header = n.Init
 		case *ast.SwitchStmt:
 			header = n.Init
+		case *ast.TypeAssertExpr:
+			h.checkAssertedTypes(n.Type)
+		case *ast.CaseClause:
+			h.checkAssertedTypes(n.List...)
 		case *ast.SelectorExpr:
 			if !mayExit && types.ExprString(n) == "os.Exit" {
 				h.report(n.Pos(), "calls os.Exit: only cmd/gyre chooses exit codes, so return an error")
@@ -265,6 +269,16 @@ func (h *ruleChecker) checkStatements(dir string, f *ast.File) {
 		}
 		return true
 	})
+}
+
+// checkAssertedTypes reports the unnamed interfaces in a type assertion or in a case of a type switch. No compiler
+// notices if such an assertion fails because a method has been renamed.
+func (h *ruleChecker) checkAssertedTypes(asserted ...ast.Expr) {
+	for _, e := range asserted {
+		if i, ok := ast.Unparen(e).(*ast.InterfaceType); ok && i.Methods.NumFields() > 0 {
+			h.report(i.Pos(), "asserts an unnamed interface: name it, and add var _ Name = T{} for each implementation")
+		}
+	}
 }
 
 // declaresOrSetsError reports whether s is one of the two idiomatic headers: "x := f()" or "x, err = f()".

@@ -5,6 +5,7 @@ import (
 	"sync/atomic"
 
 	"gyre/internal/cli"
+	"gyre/internal/harness"
 	"gyre/model"
 	"gyre/scenarios/plan"
 	"gyre/scenarios/play"
@@ -20,6 +21,8 @@ func (c *progressClock) Event(sim.Time, sim.Outside)                {}
 
 // Restart implements play.Restarter, so that a progress bar does not keep a run from skipping its idle end.
 func (c *progressClock) Restart() { c.now.Store(0) }
+
+var _ harness.SelectiveObserver = (*progressClock)(nil)
 
 // Interest subscribes to few events, to keep the run fast. Timers are frequent enough to track the time.
 func (c *progressClock) Interest() sim.Interest {

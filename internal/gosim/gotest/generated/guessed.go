@@ -289,7 +289,7 @@ func (g guesser) synchronizes(named *types.Named) bool {
 			return locks.Synchronizes(u)
 		case *types.Pointer:
 			return contains(u.Elem(), isPart)
-		case interface{ Elem() types.Type }:
+		case typecheck.Container:
 			return contains(u.Elem(), false)
 		}
 		return false

@@ -3,6 +3,7 @@ package doubt
 import (
 	"slices"
 
+	"gyre/internal/harness"
 	"gyre/internal/zitibase/facts"
 	"gyre/model"
 	"gyre/scenarios/plan"
@@ -86,6 +87,8 @@ func (h *history) isOver() bool { return h.now > h.until }
 
 // Restart implements play.Restarter.
 func (h *history) Restart() { *h = *newHistory(h.plan) }
+
+var _ harness.SelectiveObserver = (*history)(nil)
 
 // Interest limits the effects that the history is shown.
 func (*history) Interest() sim.Interest {

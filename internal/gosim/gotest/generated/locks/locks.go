@@ -337,7 +337,7 @@ func mayHoldFunction(t types.Type, seen map[types.Type]bool) bool {
 		return t.Kind() == types.UnsafePointer
 	case *types.Map:
 		return mayHoldFunction(t.Key(), seen) || mayHoldFunction(t.Elem(), seen)
-	case interface{ Elem() types.Type }:
+	case typecheck.Container:
 		return mayHoldFunction(t.Elem(), seen)
 	case *types.Struct:
 		return slices.ContainsFunc(slices.Collect(t.Fields()), func(v *types.Var) bool {

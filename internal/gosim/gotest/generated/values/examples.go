@@ -313,7 +313,7 @@ func (c *copier) copyLiteral(literal *ast.CompositeLit) (text string, ok bool) {
 	for i, value := range literal.Elts {
 		label, want := "", types.Type(nil)
 		pair, _ := value.(*ast.KeyValueExpr)
-		if container, ok := t.Underlying().(interface{ Elem() types.Type }); ok {
+		if container, ok := t.Underlying().(typecheck.Container); ok {
 			want = container.Elem()
 		}
 		if s, isStruct := t.Underlying().(*types.Struct); isStruct && pair == nil && i < s.NumFields() {

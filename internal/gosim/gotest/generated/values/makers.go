@@ -258,7 +258,7 @@ func (c *collector) need(t types.Type, depth int) {
 	switch u := t.Underlying().(type) {
 	case *types.Map:
 		c.needAll([]types.Type{u.Key(), u.Elem()}, depth)
-	case interface{ Elem() types.Type }:
+	case typecheck.Container:
 		c.need(u.Elem(), depth)
 	case *types.Signature:
 		c.needAll(typesOf(u.Results()), depth+1)
