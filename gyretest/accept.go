@@ -23,8 +23,8 @@ func (s *subject) effectsOf(c *testCase) (properties []string) {
 	if err != nil {
 		return nil
 	}
-	for _, b := range countedBuckets(r.Decision) {
-		property := b.Property
+	for _, ruling := range counted(r.Decision) {
+		property := ruling.Property
 		leader := s.groups.Remembered(property)
 		isSeparate := judge.StandsAlone(property) || leader != nil && leader.Bucket.Property == property
 		if property != c.Bucket.Property && !isSeparate && !slices.Contains(properties, property) {

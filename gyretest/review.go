@@ -146,10 +146,10 @@ func (s *search) tolerates(property string) bool {
 // Their labels take further runs, unless the search skips them.
 func (r *review) findings(seed sim.Seed) (all []HostingFinding) {
 	for _, e := range r.Runs() {
-		for _, b := range countedBuckets(e) {
-			o := e.Outcome
+		for _, ruling := range counted(e) {
+			o, b := e.Outcome, ruling.Bucket
 			found := HostingFinding{
-				Bucket: b, Text: e.Counted(b).Text, Plan: o.Plan, From: len(o.Plan.Steps), Seed: seed, events: o.Events,
+				Bucket: b, Text: ruling.Text, Plan: o.Plan, From: len(o.Plan.Steps), Seed: seed, events: o.Events,
 				maker: r.search.options.Registry, version: o.Algorithm.Version, isOfCheck: r.search.isCheck(b.Property),
 			}
 			if !r.search.skipsLabels {
@@ -164,12 +164,12 @@ func (r *review) findings(seed sim.Seed) (all []HostingFinding) {
 	return all
 }
 
-// countedBuckets returns the bucket of each failure that counts in one run.
-func countedBuckets(e *judge.Decision) (all []verdict.Bucket) {
+// counted returns one ruling for each failure that counts in one run, with the bucket that explaining it gives.
+func counted(e *judge.Decision) (all []judge.Ruling) {
 	var properties []string
-	for _, v := range e.Counting() {
-		if judge.ExcessOf(v.Bucket) == "" {
-			properties = append(properties, v.Property)
+	for _, r := range e.Counting() {
+		if judge.ExcessOf(r.Bucket) == "" {
+			properties = append(properties, r.Property)
 		}
 	}
 	var explained []verdict.Bucket
@@ -178,13 +178,13 @@ func countedBuckets(e *judge.Decision) (all []verdict.Bucket) {
 		whole.Report.Verdicts = slices.Concat(whole.Report.Verdicts, e.Checks)
 		explained = whole.Explain(properties...).Buckets
 	}
-	for _, v := range e.Counting() {
-		b := v.Bucket
-		if judge.ExcessOf(b) == "" {
-			b = explained[slices.IndexFunc(explained, func(b verdict.Bucket) bool { return b.Property == v.Property })]
+	for _, r := range e.Counting() {
+		if judge.ExcessOf(r.Bucket) == "" {
+			r.Bucket = explained[slices.IndexFunc(explained, func(b verdict.Bucket) bool { return b.Property == r.Property })]
 		}
-		if !slices.Contains(all, b) { // It may have several bugs.
-			all = append(all, b)
+		// A violation has a ruling for each of its bugs.
+		if !slices.ContainsFunc(all, func(other judge.Ruling) bool { return other.Bucket == r.Bucket }) {
+			all = append(all, r)
 		}
 	}
 	return all

@@ -76,9 +76,9 @@ func failIfNew(t *testing.T, o *play.Outcome, properties []string) {
 	t.Helper()
 	j, err := judge.Policy{Use: judge.Search}.Only(properties...).Judge(t.Context(), judge.Case{Outcome: o})
 	check.Must(t, err)
-	if violations := j.Counting(); violations != nil {
+	if rulings := j.Counting(); rulings != nil {
 		saveTest(t, func(m *regression.Maker) (*corpusfile.Entry, error) {
-			return m.OfViolation(o.Plan, violations[0], "go test, "+t.Name())
+			return m.OfViolation(o.Plan, rulings[0].Violation, "go test, "+t.Name())
 		})
 		t.FailNow()
 	}

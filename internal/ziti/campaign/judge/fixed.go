@@ -8,7 +8,6 @@ import (
 	"gyre/checker/verdict"
 	"gyre/internal/campaign/vary"
 	"gyre/internal/finding"
-	"gyre/internal/ziti/campaign/attribution"
 	"gyre/internal/ziti/trial"
 	"gyre/scenarios/generate"
 	"gyre/scenarios/plan"
@@ -46,8 +45,8 @@ func Variant(saved *plan.Plan, n uint64) *plan.Plan {
 // A shrunk scenario ends as soon as it has failed, which is too soon for a pass. But a user's check may assume its
 // length. cause is that of the file, or zero if that was written by hand.
 func Extended(saved *plan.Plan, cause finding.Cause, e *Decision) *plan.Plan {
-	isShown := slices.ContainsFunc(e.Counting(), func(v attribution.Violation) bool {
-		return cause.IsZero() || cause.IsKind(v.Property)
+	isShown := slices.ContainsFunc(e.Counting(), func(r Ruling) bool {
+		return cause.IsZero() || cause.IsKind(r.Property)
 	})
 	if isShown || slices.ContainsFunc(e.c.Options.Checks, func(c checker.Check) bool { return cause.IsKind(c.Name) }) {
 		return nil

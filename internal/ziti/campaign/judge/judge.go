@@ -95,21 +95,21 @@ func (r Ruling) reason() string {
 	return verb + " by the rule " + r.Rule.Name + " (" + why + ")"
 }
 
-// Counting returns the violations that no rule excuses.
-func (d *Decision) Counting() (all []attribution.Violation) {
+// Counting returns the rulings on the violations that no rule excuses.
+func (d *Decision) Counting() (all []Ruling) {
 	for _, r := range d.Rulings {
 		if r.Rule.Counts {
-			all = append(all, r.Violation)
+			all = append(all, r)
 		}
 	}
 	return all
 }
 
-// Known returns the violations that are excused as known, with or without a name.
-func (d *Decision) Known() (all []attribution.Violation) {
+// Known returns the rulings on the violations that are excused as known, with or without a name.
+func (d *Decision) Known() (all []Ruling) {
 	for _, r := range d.Rulings {
 		if !r.Rule.Counts && r.IsKnown() {
-			all = append(all, r.Violation)
+			all = append(all, r)
 		}
 	}
 	return all

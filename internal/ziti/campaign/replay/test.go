@@ -8,7 +8,6 @@ import (
 
 	"gyre/internal/campaign"
 	"gyre/internal/finding"
-	"gyre/internal/ziti/campaign/attribution"
 	"gyre/internal/ziti/campaign/baseline"
 	"gyre/internal/ziti/campaign/corpus"
 	"gyre/internal/ziti/campaign/drill"
@@ -173,7 +172,7 @@ func (t Tester[C]) runTest(r *File, p *plan.Plan) (*judge.Decision, error) {
 // addDecision adds the failures for the violations that count, and returns the first run that has any.
 func (t Tester[C]) addDecision(r *File, d *judge.Decision) (failed *play.Outcome) {
 	for _, run := range d.Runs() {
-		t.addViolations(r, run.Outcome, run.Counting())
+		t.addViolations(r, run)
 		if failed == nil && r.Failure != nil {
 			failed = run.Outcome
 			if run.Refutation != nil {
@@ -186,19 +185,21 @@ func (t Tester[C]) addDecision(r *File, d *judge.Decision) (failed *play.Outcome
 
 // addViolations adds the failures for the undocumented violations in a run of a test. The result lists them all,
 // whether or not that of the test fails, except those that its file stands for.
-func (t Tester[C]) addViolations(r *File, o *play.Outcome, violations []attribution.Violation) {
-	isOwn := func(v attribution.Violation) bool { return v.Cause() == r.Cause }
+func (t Tester[C]) addViolations(r *File, run *judge.Decision) {
+	violations := run.Counting()
+	isOwn := func(v judge.Ruling) bool { return v.Cause() == r.Cause }
 	if i := slices.IndexFunc(violations, isOwn); i >= 0 {
 		violations[0], violations[i] = violations[i], violations[0]
-		lead := judge.Lead{Violation: violations[0], Effects: corpus.Effects(r.Entry), IsSavedRun: !r.changed}
-		violations = append(violations[:1], slices.DeleteFunc(violations[1:], lead.StandsFor)...)
+		lead := judge.Lead{Violation: violations[0].Violation, Effects: corpus.Effects(r.Entry), IsSavedRun: !r.changed}
+		isEffect := func(v judge.Ruling) bool { return lead.StandsFor(v.Violation) }
+		violations = append(violations[:1], slices.DeleteFunc(violations[1:], isEffect)...)
 	}
 	for _, v := range violations {
 		if r.Failure == nil {
 			r.Failure = explanation.OfEntry(r.Entry, r.File, finding.New)
-			r.Failure.Sign, r.Failure.Plan = v.Property, o.Plan.Clone()
+			r.Failure.Sign, r.Failure.Plan = v.Property, run.Outcome.Plan.Clone()
 		}
-		match, _ := t.Index.Lookup(v)
+		match, _ := t.Index.Lookup(v.Violation)
 		if isOwn(v) {
 			match.Cause = r.Cause
 		}
