@@ -52,6 +52,9 @@ var (
 	}
 )
 
+// corePackages make a run of the model and check it. All of internal/ziti lies above them.
+var corePackages = []string{"gyre/sim", "gyre/model", "gyre/checker", "gyre/scenarios", "gyre/internal/zitibase"}
+
 const (
 	reportsRoot = "gyre/internal/report"
 	testkitRoot = "gyre/internal/testkit"
@@ -97,6 +100,8 @@ func TestTidyProductRuleReportsEachKindOfViolation(t *testing.T) {
 		{"report/testreport testkit/longtest", "testreport must not depend on a helper of tests"},
 		{"gosim/gotest testkit", "gotest must not depend on a helper of tests"},
 		{"gosim/kube/pod gosim/program/world", "pod must not depend on the subject of programs"},
+		{"zitibase/new ziti/trial", "zitibase/new must not depend on a package above the core"},
+		{"ziti/trial zitibase/facts zitibase/attr", ""},
 		{"report/testreport report/ci campaign", ""},
 		{"ziti/report/runpage ziti/corpus trace", ""},
 		{"testkit/gatetest testkit/longtest report/ci", ""},
@@ -172,6 +177,9 @@ func productViolations(imports map[string][]string) (violations []string) {
 		forbid("a helper of tests", isHelper)
 		if within(pkg, []string{"gyre/internal/gosim/kube"}) {
 			forbid("the subject of programs", func(p string) bool { return within(p, []string{"gyre/internal/gosim/program"}) })
+		}
+		if within(pkg, corePackages) {
+			forbid("a package above the core", func(p string) bool { return within(p, []string{"gyre/internal/ziti"}) })
 		}
 		if isReport(pkg) {
 			forbid("a subject", isSubject)
