@@ -53,6 +53,9 @@ func decode(line []byte) (e Event, isZiti bool, err error) {
 }
 
 // A decoder parses a line field by field. No field name has two meanings, so it need not know the namespace first.
+//
+// It uses easyjson's lexer for speed. With jsontext of Go 1.27, BenchmarkDecode takes about 1.13 times as long, even if
+// the jsontext.Decoder is reused and checks neither UTF-8 nor duplicate names.
 type decoder struct {
 	jlexer.Lexer
 	Event
