@@ -45,3 +45,11 @@ func TestStaleDataModelReplacesNoTerminator(t *testing.T) {
 		}
 	}
 }
+
+// The follower still has the row that the router's last process has removed, and not its successor.
+func TestLaggingFollowerNamesTheIDThatTheLeaderHas(t *testing.T) {
+	o := runTextWith(t, "ziti-fixed", threeControllers+"service web on rtr1\nseed 621\n1s elect ctl1\n"+
+		"20s disconnect rtr1->ctl1\n58s lag ctl2 by=90s for=1m\n1m1s retire web on rtr1\n1m4s host web on rtr1\n"+
+		"1m7s restart rtr1 down=1s\n1m30s settle 1s")
+	check.Equal(t, "creates", o.Report.Creates, 2)
+}

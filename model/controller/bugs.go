@@ -60,6 +60,7 @@ const (
 	fixTakeoverBringsValues model.Suspect = 74
 	fixCreateSetsValues     model.Suspect = 77
 	fixReportRowValues      model.Suspect = 78
+	fixAwaitDuplicate       model.Suspect = 81
 )
 
 func (c *controller) has(s model.Switch) bool { return c.cfg.On(s) }

@@ -96,6 +96,9 @@ func (c *controller) canonOps(v *sim.Canon) {
 		v.Int("op", int64(op.stage))
 		v.Int("for", int64(op.requester.purpose))
 		v.Flag("slot", op.holdsSlot)
+		if op.isDuplicate {
+			v.Flag("duplicate", true)
+		}
 		v.Node("at", op.peer)
 		op.entry.Canon(v)
 		v.Count("index", op.index, op.index)

@@ -234,7 +234,7 @@ func (c *controller) finishCreate(from requester, code model.Code, index uint64)
 	}
 
 	if code == model.Mismatch {
-		c.refuseSecondID(request)
+		c.refuseSecondID(request, from.otherID)
 		return
 	}
 

@@ -37,6 +37,8 @@ func (c *controller) timeOutOps() {
 		}
 		op := c.findOp(due.id)
 		switch {
+		case op.isDuplicate: // The router is told to ask again, which does not count as a refusal.
+			c.complete(op, model.RateLimited, noIndex)
 		case op.stage == stageIndex:
 			c.complete(op, model.WaitIndexTimeout, op.index)
 		case op.stage == stageParked:

@@ -42,6 +42,7 @@ type requester struct {
 	op      sim.OpID
 	msg     model.Msg
 	waited  sim.Duration // time spent in the wait pool
+	otherID model.TermID // of the row that has made a create fail; only with the fix for S36
 }
 
 // writeOp is a write to the raft log that is in progress.
@@ -49,6 +50,7 @@ type writeOp struct {
 	id          uint64 // unique; the low bits are its place in ops, and a late reply finds another id there
 	stage       stage
 	holdsSlot   bool // it has a slot of the limiter
+	isDuplicate bool // its create has failed, and it waits for the row that exists; only with the fix for S81
 	peer        sim.NodeID
 	conn        sim.ConnID // to the leader
 	submittedAt sim.Time   // when it was submitted
@@ -236,8 +238,9 @@ func (c *controller) handleForwardReply(conn sim.ConnID, m model.Msg) {
 		return // The write has ended meanwhile, or was forwarded again.
 	}
 	millisInWaitPool := sim.Duration(m.N)
-	op.requester.waited = millisInWaitPool * sim.Millisecond
-	if m.Code != model.OK {
+	op.requester.waited, op.requester.otherID = millisInWaitPool*sim.Millisecond, m.Term
+	op.isDuplicate = m.Code == model.Duplicate && c.awaitsDuplicateRow(op, m.Index)
+	if m.Code != model.OK && !op.isDuplicate {
 		c.complete(op, m.Code, m.Index)
 		return
 	}
@@ -266,7 +269,11 @@ func (c *controller) wakeIndexWaiters() {
 	n := 0
 	for n < len(c.waiters) && c.waiters[n].index <= c.db.applied {
 		if o := c.findOp(c.waiters[n].id); o != nil && o.stage == stageIndex {
-			c.complete(o, model.OK, o.index)
+			code := model.OK
+			if o.isDuplicate {
+				code = model.Duplicate
+			}
+			c.complete(o, code, o.index)
 		}
 		n++
 	}
@@ -306,6 +313,9 @@ func (c *controller) processOutcomes() {
 			c.releaseSlot(op, slotBackoff)
 		default:
 			c.releaseSlot(op, slotSuccess)
+		}
+		if e := op.entry; result.code == model.Mismatch && e.IfAbsent {
+			op.requester.otherID = c.db.idOf(e.Router, e.Service, e.N)
 		}
 		if result.code == model.OK {
 			c.waitForIndex(op, result.index)

@@ -43,6 +43,14 @@ func (c *controller) confirmUnapplied(request *model.Msg, index uint64) {
 	c.reply(request, answer)
 }
 
+// awaitsDuplicateRow fixes S81. It reports whether a follower, whose create the leader has found to be a duplicate at
+// index, has to apply the log that far before it can see the row. OpenZiti waits only after a success (Dispatch in
+// controller/raft/raft.go), and so refuses a terminator that exists.
+func (c *controller) awaitsDuplicateRow(op *writeOp, index uint64) bool {
+	return op.requester.purpose == forCreate && hostedBySDK(&op.requester.msg) && index > c.db.applied &&
+		c.db.find(op.entry.Term) == nil && c.applies(fixAwaitDuplicate)
+}
+
 // lastWritesTime is how long a write may take to reach a follower after the cluster has become read-only.
 const lastWritesTime = 5 * sim.Second
 
@@ -196,11 +204,11 @@ func (c *controller) checkOf(term model.TermID, marker uint64) model.Check {
 }
 
 // refuseSecondID belongs to the fix for S36. It answers a create whose terminator has a row with another id already.
-// A follower may not have that row yet. The router then asks again.
-func (c *controller) refuseSecondID(request *model.Msg) {
+// The leader names that id, since a follower may have an older row. If the row is gone by then, the router asks again.
+func (c *controller) refuseSecondID(request *model.Msg, other model.TermID) {
 	c.traceRefusal(request, model.Mismatch)
 	answer := c.createReply(request, model.Mismatch)
-	answer.Index, answer.Aux = uint64(c.db.idOf(request.Router, request.Service, request.N)), uint64(retryPause)
+	answer.Index, answer.Aux = uint64(other), uint64(retryPause)
 	c.reply(request, answer)
 }
 

@@ -146,6 +146,6 @@ func (c *controller) finishForward(a requester, code model.Code, index uint64) {
 	c.forwardsOf(a.msg.Peer).busyWorkers--
 	if p := c.peer(a.msg.Peer); p != nil && p.conn == a.conn {
 		c.out.Send(p.conn, model.Msg{Kind: model.ForwardReply, Req: a.msg.Req, Code: code, Index: index,
-			N: uint16(a.waited / sim.Millisecond)})
+			N: uint16(a.waited / sim.Millisecond), Term: a.otherID})
 	}
 }

@@ -312,7 +312,7 @@ func (c *controller) sendSDKAccess(ch *channel) {
 		return
 	}
 	permitted := &model.NodeList{}
-	usedByAny := false
+	usedByAny, version := false, uint64(0)
 	for i, host := range c.cfg.SDKs {
 		app := &c.cfg.Hosted[i]
 		// Via lists the routers that the host uses.
@@ -320,11 +320,27 @@ func (c *controller) sendSDKAccess(ch *channel) {
 			continue
 		}
 		usedByAny = true
-		if p := c.db.lookupPolicy(host, app.Service); p.mayHost() {
+		p := c.db.lookupPolicy(host, app.Service)
+		if p.mayHost() {
 			permitted.Nodes = append(permitted.Nodes, host)
 		}
+		version = max(version, c.accessIndex(&p))
 	}
 	if usedByAny {
-		c.send(ch, model.Msg{Kind: model.SDKAccess, Body: permitted})
+		c.send(ch, model.Msg{Kind: model.SDKAccess, Index: version, Body: permitted})
 	}
+}
+
+// accessIndex returns the version that a program's bind policy gives the list of permitted programs. A database from
+// an old copy has lost the order of those changes, so its lists count as new.
+func (c *controller) accessIndex(p *policy) uint64 {
+	switch {
+	case c.cfg.UpToRevision6:
+		return 0
+	case c.db.restoredFromOldCopy:
+		return c.db.applied
+	case p.bindStamp.index > uint64(len(c.cfg.Genesis)):
+		return p.bindStamp.index
+	}
+	return 0
 }

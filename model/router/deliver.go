@@ -93,7 +93,7 @@ func (r *Router) dispatchMessage(ch *channel, m *model.Msg) {
 	case model.Route:
 		r.handleRoute(ch, m)
 	case model.SDKAccess:
-		r.edge.updateAccess(m)
+		r.edge.updateAccess(ch.ctrl, m)
 	}
 }
 

@@ -23,6 +23,7 @@ type edge struct {
 	lastTicket      uint64
 	accessKnown     bool         // a controller has sent the list of hosts that may bind
 	allowed         []sim.NodeID // ascending
+	accessIndex     uint64       // the log index of the last change of that list
 	removedSessions []removedSession
 	dials           []pendingDial
 	dialSerial      uint64 // calls so far
@@ -183,18 +184,29 @@ func (e *edge) mayBind(host sim.NodeID) bool {
 
 // updateAccess stores a controller's list of the SDK hosts that may bind (host services), and closes the
 // terminators of all other hosts. It models OpenZiti's handleBindAccessLost (ziti#3509).
-func (e *edge) updateAccess(m *model.Msg) {
+func (e *edge) updateAccess(from sim.NodeID, m *model.Msg) {
 	list, ok := m.Body.(*model.NodeList)
 	if !ok || e.registry == nil || e.hasBug(bugIgnoresAccessList) {
 		return
 	}
+	if m.Index < e.accessIndex && !e.takesOlderAccess(from) {
+		return
+	}
 	revoked := e.revokedServices(list.Nodes)
-	e.accessKnown, e.allowed = true, list.Nodes
+	e.accessKnown, e.allowed, e.accessIndex = true, list.Nodes, m.Index
 	for i, host := range e.r.cfg.SDKs {
 		if !e.mayBind(host) || slices.Contains(revoked, e.r.cfg.Hosted[i].Service) && !e.r.applies(fixRevokeOnlyOwn) {
 			e.registry.Denied(host)
 		}
 	}
+}
+
+// takesOlderAccess reports whether a controller sets the permissions of programs back. They are part of the data model,
+// of which a follower sends nothing to a router that is ahead. Only a leader resets it (S35).
+func (e *edge) takesOlderAccess(from sim.NodeID) bool {
+	const fixLeaderCatchesUp model.Suspect = 35
+	release := e.r.cfg.Release
+	return from == e.r.leader && release != model.Reference && release != model.Ideal && !e.r.applies(fixLeaderCatchesUp)
 }
 
 // revokedServices returns the services of the connected programs that have been allowed to bind, and are not in the new
@@ -284,6 +296,9 @@ func (e *edge) Canon(c *sim.Canon) {
 		c.Same(func(c *sim.Canon) { c.Int("conn", int64(conn.conn)) })
 	}
 	c.Flag("told", e.accessKnown)
+	if e.accessIndex != 0 {
+		c.Count("access", e.accessIndex, e.accessIndex)
+	}
 	for _, host := range e.allowed {
 		c.Node("", host)
 	}

@@ -48,6 +48,7 @@ var suspects = []suspect{
 	{2, missing + " no-storm no-stuck", "a router believes a deposed leader, whose announcement has come last"},
 	{3, missing, "a router never recreates a terminator that an operator has deleted"},
 	{55, missing + " stays-converged linearizable no-spin", "one program's lost permission ends the binds of others"},
+	{81, "stays-converged no-spin " + leftOver, "a follower refuses a repeated create whose row it has yet to apply"},
 	{57, "no-spin", "a validation establishes a program's terminator, and the router does not tell the program"},
 	{56, delayed, "a router repeats a forwarded create at once, although the leader still has it"},
 	{48, missing + " no-stuck", "a program keeps a session that only a removed controller knew (withdrawn)"},

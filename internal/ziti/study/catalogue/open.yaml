@@ -1333,6 +1333,26 @@ bugs:
     shows: reachable
     fix: Save the index with the list of controllers, and let a follower's list that is at least as new drop a controller.
 
+  - name: S81
+    title: A follower refuses a repeated create before it has applied the first
+    symptom: >-
+      The create of an SDK terminator is answered with an internal error, although the terminator exists. The SDK is not
+      told that it hosts, and the third such refusal ends its bind.
+    preconditions:
+      - A router sends a create to a follower, and repeats it, as it does after a forward has timed out.
+      - The leader applies both, and its answer to the second reaches the follower before the follower has applied the first.
+    source:
+      - at: ziti/controller/raft/raft.go:472-488
+        what: A follower waits for the index of a forwarded command only if that has succeeded.
+      - at: ziti/controller/handler_edge_ctrl/create_terminator_v2.go:134-147
+        what: After the error, the handler looks for the terminator in its own copy, finds none, and reports an internal error.
+      - *counted
+    scenario: scenarios/suspects/S81-refused-duplicate.txt
+    shows: stays-converged
+    fix: >-
+      Return the log index with the error of an applied command, and let the follower wait for it before it reads. If that
+      wait times out, answer that the controller is busy.
+
   # These were found by running OpenZiti's own code in virtual time. Their scenarios have the steps and the fixes.
 
   - name: no-controllers
