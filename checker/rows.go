@@ -140,7 +140,7 @@ func (c *Checker) handleEntryState(s sim.Stamp, m *model.Msg) {
 		return
 	}
 	t := &c.view.Terms[i]
-	c.run.Causes.EntryChanging(s, t, m.State)
+	c.run.Causes.EntryChanging(s, t, m)
 	if m.State == model.Establishing && t.State != model.Establishing {
 		c.run.History.Attempts++
 	}

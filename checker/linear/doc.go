@@ -38,8 +38,9 @@
 // The value of the register is the number of terminators of the service. Clients look it up at any controller. The
 // operator changes what is wanted, and the routers follow one terminator at a time. So each change of policy allows a
 // number of ups (one terminator more) and downs (one less). Each of them may happen once, at any time after the
-// change. If the operator deletes a row that is still wanted, that allows one down and one up. Faults allow none.
-// Programs with an SDK listen and stop as they please, so their terminators may always come and go.
+// change. If the operator deletes a row that is still wanted, or the identity of its router, that allows one down and
+// one up. Faults allow none. Programs with an SDK listen and stop as they please, so their terminators may always come
+// and go.
 //
 // There are two ways to judge a lookup:
 //

@@ -47,6 +47,7 @@ type register struct {
 	wanted    int64
 	tolerated int64
 	routers   []sim.NodeID // that a policy has ever named as its hosts, ascending
+	bound     []uint16     // by node: how many terminators its policy names
 	credit    credit
 	writes    int64 // of the operator that are under way
 	floor     uint64
@@ -159,11 +160,31 @@ func (h *hosting) applyPolicy(j *Judge, change *ledger.Fact) {
 	if i, found := slices.BinarySearch(service.routers, change.Row.Router); !found {
 		service.routers = slices.Insert(service.routers, i, change.Row.Router)
 	}
+	service.bound = grow(service.bound, int(change.Row.Router))
+	service.bound[change.Row.Router] = change.Now.Count
 	before := service.credit
 	// Go through the terminators that the old policy (Was) or the new one (Now) covers.
 	for n := range max(change.Was.Count, change.Now.Count) {
 		service.changeWant(change.Was.Want(n), change.Now.Want(n)) // adds to service.credit
 	}
+	h.recordCredit(j, id, before)
+}
+
+// dropIdentity handles the delete of a router's identity. OpenZiti deletes its policies with it, and the model does so
+// in later entries. Until then the router gives up its terminators, and may be sent their services again.
+func (h *hosting) dropIdentity(j *Judge, router sim.NodeID) {
+	for id := range h.services {
+		if service := &h.services[id]; int(router) < len(service.bound) {
+			before, n := service.credit, int64(service.bound[router])
+			service.credit = credit{ups: before.ups + n, downs: before.downs + n}
+			h.recordCredit(j, model.ServiceID(id), before)
+		}
+	}
+}
+
+// recordCredit begins a new state of a service if the entry that is being applied has added to its credit.
+func (h *hosting) recordCredit(j *Judge, id model.ServiceID, before credit) {
+	service := h.service(id)
 	if service.credit == before {
 		return
 	}

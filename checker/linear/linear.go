@@ -122,7 +122,9 @@ func New(cfg *model.Config) *Judge {
 		places: map[ledger.Place]*terminator{}, explainedAt: map[Mark]int{}, expiry: bound.Notice(&cfg.Params),
 	}
 	j.causes, j.attempts = newCauses(cfg, len(j.role)), newAttempts(len(j.role))
-	j.timeouts = timeouts{unconfirmed: map[bind]*wait{}, givenUp: map[bind]scope.Scope{}}
+	j.timeouts = timeouts{
+		unconfirmed: map[bind]*wait{}, givenUp: map[bind]scope.Scope{}, delays: map[[2]sim.NodeID]delay{},
+	}
 	j.applyGenesis(cfg.Genesis)
 	return j
 }
@@ -191,6 +193,7 @@ func (j *Judge) Input(s sim.Stamp, in *sim.Input[model.Msg]) {
 	case sim.Down:
 		j.connectionLost(s.Node, in.Conn)
 		j.connectionEnded(s.Node, in.From)
+		j.timeoutArrived(bind{conn: in.Conn})
 	case sim.Boot:
 		if j.hasRole(s.Node, controller) {
 			j.booted[s.Node] = true
@@ -258,6 +261,7 @@ func (j *Judge) Effect(s sim.Stamp, e *sim.Effect[model.Msg]) {
 		}
 	case sim.Close:
 		j.connectionLost(s.Node, e.Conn)
+		j.connectionClosed(s.Node, e.Conn)
 	case sim.Reply:
 		j.finishClientOp(s, e)
 	case sim.Exit:
@@ -325,6 +329,8 @@ func (j *Judge) Event(at sim.Time, e sim.Outside) {
 		j.hosting.call(at, j.tick())
 	case sim.Crashed:
 		j.processEnded(e.Node)
+	case sim.LinkSlowed:
+		j.linkSlowed(e.Node, e.Peer, e.Span)
 	}
 	if !scope.IsInjected(e) {
 		return
@@ -414,6 +420,9 @@ func (j *Judge) applyEntry(e *model.Entry, code model.Code, facts []ledger.Fact)
 			j.hosting.applyPolicy(j, f)
 			j.causes.ruleChanged(f)
 		}
+	}
+	if e.Verb == model.DropIdentity {
+		j.hosting.dropIdentity(j, e.Router)
 	}
 	if e.Verb == model.UpdateTerm && j.record != nil {
 		j.record.addUpdate(j, e, code)

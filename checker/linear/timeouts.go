@@ -11,10 +11,19 @@ const longWait = sim.Minute
 
 // timeouts finds the binds that programs give up because of a fault that lasts, such as a stalled link. Each of them is
 // a cause: the program cannot know of its terminator, so one fault can have it deleted every minute.
+// The same holds for the connections that a program closes, because its link is too slow for its probes.
 type timeouts struct {
 	hasFault    func(router, program sim.NodeID) bool // nil if that is not known
 	unconfirmed map[bind]*wait
-	givenUp     map[bind]scope.Scope // until the router hears of it
+	givenUp     map[bind]scope.Scope // until the router hears of it; the id 0 stands for the whole connection
+	delays      map[[2]sim.NodeID]delay
+}
+
+// A delay is what the scenario adds to one direction of a link.
+type delay struct {
+	length sim.Duration
+	// drainedAt is when the link has delivered all that was sent while it was too slow to use.
+	drainedAt sim.Time
 }
 
 // A bind identifies a program's request for a terminator.
@@ -72,10 +81,38 @@ func (j *Judge) bindMessageArrived(node sim.NodeID, in *sim.Input[model.Msg]) {
 	case model.SDKBindSuccess, model.SDKClosed:
 		delete(t.unconfirmed, b)
 	case model.SDKUnbind:
-		if listener, ok := t.givenUp[b]; ok {
-			delete(t.givenUp, b)
-			j.addCause(listener, Mark{Name: "a timeout of", Node: in.From})
-		}
+		j.timeoutArrived(b)
 	default:
+	}
+}
+
+// linkSlowed handles a change of the delay from one node to another.
+func (j *Judge) linkSlowed(from, to sim.NodeID, by sim.Duration) {
+	d := j.timeouts.delays[[2]sim.NodeID{from, to}]
+	if j.isTooSlow(from, to) {
+		d.drainedAt = max(d.drainedAt, j.at.Add(d.length))
+	}
+	j.timeouts.delays[[2]sim.NodeID{from, to}] = delay{by, d.drainedAt}
+}
+
+// isTooSlow reports whether the scenario delays a round trip between two nodes beyond the timeout of a dial.
+func (j *Judge) isTooSlow(a, b sim.NodeID) bool {
+	to, from := j.timeouts.delays[[2]sim.NodeID{a, b}], j.timeouts.delays[[2]sim.NodeID{b, a}]
+	return to.length+from.length >= model.DialWait || j.at < max(to.drainedAt, from.drainedAt)
+}
+
+// connectionClosed handles a node that closes a connection.
+func (j *Judge) connectionClosed(node sim.NodeID, conn sim.ConnID) {
+	peer := j.connections.peer(conn, node)
+	if link := j.causes.cluster.OfLink(node, peer); link.Program == node && link.Router != 0 && j.isTooSlow(node, peer) {
+		j.timeouts.givenUp[bind{conn: conn}] = link
+	}
+}
+
+// timeoutArrived handles the message by which a router learns that a program has given up a bind or a connection.
+func (j *Judge) timeoutArrived(b bind) {
+	if s, ok := j.timeouts.givenUp[b]; ok {
+		delete(j.timeouts.givenUp, b)
+		j.addCause(s, Mark{Name: "a timeout of", Node: s.Program})
 	}
 }

@@ -3,6 +3,7 @@ package view
 import (
 	"slices"
 
+	"gyre/checker/internal/clock"
 	"gyre/checker/internal/scope"
 	"gyre/internal/zitibase/ledger"
 	"gyre/model"
@@ -35,12 +36,19 @@ func (v *View) RouterFor(s model.ServiceID, ctl sim.NodeID) (best sim.NodeID) {
 	since := func(router sim.NodeID) sim.Time { return v.CouldConnectSince(router, ctl) }
 	for _, i := range v.servicePlaces[s] {
 		r, shouldHost := &v.Routers[v.Places[i].Owner], v.Places[i].routes.expected != 0
-		if shouldHost && k >= 0 && (r.mayDial(k) || v.hearsOf(r, k)) && !v.net.paused[r.Node] &&
+		if shouldHost && k >= 0 && v.shouldDial(r, k) && !v.net.paused[r.Node] &&
 			v.net.canConnect(r.Node, ctl) && (best == 0 || since(r.Node) < since(best)) {
 			best = r.Node
 		}
 	}
 	return best
+}
+
+// shouldDial reports whether a router knows the k-th controller, or can hear of it. One that the router has dropped
+// after its removal is in no list of members until its return is committed, which takes a majority.
+func (v *View) shouldDial(r *Router, k int) bool {
+	awaitsMajority := (r.retired & v.net.joining).has(k) && v.core.obstacle != clock.None
+	return r.mayDial(k) && !awaitsMajority || v.hearsOf(r, k)
 }
 
 // listedFor returns the controllers that a router should find in the lists of members that it is sent, and dial.

@@ -171,7 +171,7 @@ func (v *View) needs(p *Place, k int) bool {
 // recordFault restarts the clocks of what a fault of a node or a link reaches within s.
 func (v *View) recordFault(s scope.Scope, node, peer sim.NodeID) {
 	if k := v.dispensable(node, peer); k >= 0 && s == scope.All() {
-		v.disturbed[k], v.lastFollowerFault = v.Now, v.Now
+		v.disturbed[k], v.lastFollowerFault = max(v.disturbed[k], v.Now), v.Now
 	}
 	for _, part := range v.Reached(s, node, peer) {
 		v.Clock.Record(part, v.Now)
@@ -191,7 +191,7 @@ func (v *View) expectReconnects(s scope.Scope, e sim.Outside) {
 // extendFor restarts the deadlines of a controller and of what depends on it, and explains no delete.
 func (v *View) extendFor(ctl, peer sim.NodeID) {
 	if k := v.dispensable(ctl, peer); k >= 0 {
-		v.disturbed[k] = v.Now
+		v.disturbed[k] = max(v.disturbed[k], v.Now)
 	}
 	for _, part := range v.Reached(scope.All(), ctl, peer) {
 		v.Clock.Extend(part, v.Now)

@@ -49,6 +49,8 @@ type network struct {
 	unaware    [][2]sim.NodeID
 	lastRouter sim.NodeID // Programs have higher IDs.
 	ctlCrashed bool       // a controller has crashed
+	// votesChanged is set once the operator has given a member a vote, or taken it away.
+	votesChanged bool
 	// unnoticedUntil says, for a router and a program, until when the program may hold a connection that the router
 	// has lost.
 	unnoticedUntil map[[2]sim.NodeID]sim.Time
@@ -119,6 +121,16 @@ func (s *controllers) put(of controllers, in bool) {
 func (x *network) isMajority(set controllers) bool {
 	voters := x.members &^ x.nonVoters
 	return 2*bits.OnesCount16(uint16(set&voters)) > bits.OnesCount16(uint16(voters))
+}
+
+func (x *network) isLastVoter(ctl sim.NodeID) bool { return x.members&^x.nonVoters == x.bitOf(ctl) }
+
+// setVote records whether the operator wants a controller to vote. Raft refuses to take the last vote away.
+func (x *network) setVote(ctl sim.NodeID, votes bool) {
+	if bit := x.bitOf(ctl); votes || !x.isLastVoter(ctl) {
+		x.votesChanged = x.votesChanged || x.members&bit != 0 && votes == (x.nonVoters&bit != 0)
+		x.nonVoters.put(bit, !votes)
+	}
 }
 
 // has reports whether the k-th controller is in the set.
@@ -241,6 +253,9 @@ func (v *View) Outside(at sim.Time, e sim.Outside) {
 		}
 	case sim.LinkSlowed:
 		staysInForce = e.Span > 0
+		if was := net.links[[2]sim.NodeID{e.Node, e.Peer}].delay; reaches && e.Span < was && was >= model.DialWait {
+			defer v.awaitDrain(reached, e.Node, e.Peer, at.Add(was)) // once the core is up to date
+		}
 		net.updateLink(e.Node, e.Peer, func(l *linkState) { l.delay = e.Span })
 	case sim.Paused, sim.Resumed:
 		f.kind, staysInForce = sim.Paused, e.Kind() == sim.Paused
@@ -263,6 +278,18 @@ func (v *View) Outside(at sim.Time, e sim.Outside) {
 	v.setFault(f, staysInForce)
 	if e.Peer != 0 {
 		v.linkChanged(e.Node, e.Peer)
+	}
+}
+
+// awaitDrain handles the repair of a link that was too slow to use. It delivers in order, so what is in it keeps it
+// unusable until the given time. s is what a fault of the link can reach.
+func (v *View) awaitDrain(s scope.Scope, a, b sim.NodeID, until sim.Time) {
+	v.net.dialsDisturbed[[2]sim.NodeID{min(a, b), max(a, b)}] = until
+	if k := v.dispensable(a, b); k >= 0 && s == scope.All() {
+		v.disturbed[k] = until
+	}
+	for _, part := range v.Reached(s, a, b) {
+		v.Clock.Extend(part, until)
 	}
 }
 
@@ -297,13 +324,11 @@ func (v *View) Told(node sim.NodeID, m *model.Msg) {
 		}
 	case model.OpMember:
 		if m.Flags&model.On != 0 {
-			if isNew := net.members&net.bitOf(m.Peer) == 0; isNew || m.Flags&model.NonVoter == 0 {
-				net.nonVoters.put(net.bitOf(m.Peer), m.Flags&model.NonVoter != 0)
-			}
+			net.setVote(m.Peer, m.Flags&model.NonVoter == 0)
 			v.askedToAdd(node, m.Peer)
 			break
 		}
-		if isLastVoter := net.members&^net.nonVoters == net.bitOf(m.Peer); isLastVoter {
+		if net.isLastVoter(m.Peer) {
 			break // Raft refuses to remove it.
 		}
 		for _, set := range []*controllers{&net.members, &net.joining, &net.rejoining} {
@@ -343,7 +368,7 @@ func (v *View) setFault(f fault, lasts bool) {
 	v.net.touched[subject] = v.Now
 	if f.kind != sim.Overloaded && f.kind != sim.Skewed && f.kind != kindOf(model.OpLag) &&
 		f.kind != kindOf(model.OpReadOnly) {
-		v.net.dialsDisturbed[subject] = v.Now
+		v.net.dialsDisturbed[subject] = max(v.net.dialsDisturbed[subject], v.Now)
 	}
 	reached := v.scopes.OfLink(f.node, f.peer)
 	switch {

@@ -18,7 +18,8 @@ type Tracker struct {
 	view  *view.View
 	steps steps
 	rows  []Row // indexed like View.Terms
-	// withdrawn has the terminators that their routers have given up for an edit, before they had a row.
+	// withdrawn has the terminators that their routers have given up for an edit or for their programs, before they had
+	// a row. The value is set for an edit.
 	withdrawn map[model.TermID]bool
 	undone    map[int32]bool // the places that have undone themselves
 	edits     edits
@@ -148,10 +149,10 @@ func (c *Tracker) UndidItself(id model.TermID) bool {
 // MarkUndone records that a place has undone itself. From then on, a path through a ticker counts for it.
 func (c *Tracker) MarkUndone(place int32) { c.undone[place] = true }
 
-// EntryChanging records why terminator t will be deleted, if its router stops hosting it by entering newState.
+// EntryChanging records why terminator t will be deleted, if its router stops hosting it as its note says.
 // That tells a terminator which undoes its own create from one that a change of policy has withdrawn.
-func (c *Tracker) EntryChanging(s sim.Stamp, t *view.Term, newState model.State) {
-	hostedBefore, hostedNow := t.Live, newState == model.Establishing || newState == model.Established
+func (c *Tracker) EntryChanging(s sim.Stamp, t *view.Term, note *model.Msg) {
+	hostedBefore, hostedNow := t.Live, note.State == model.Establishing || note.State == model.Established
 	stopsHosting, inDatabase := hostedBefore && !hostedNow, t.Row
 	if stopsHosting && inDatabase {
 		c.recordUndo(s, t, verdict.DroppedEntry) // This step is the decision to delete the row.
@@ -161,6 +162,8 @@ func (c *Tracker) EntryChanging(s sim.Stamp, t *view.Term, newState model.State)
 		delete(c.withdrawn, t.ID)
 	case stopsHosting && !inDatabase && c.followsEdit(s, t):
 		c.withdrawn[t.ID] = true // If its create is still under way, that is not the cause of the coming delete.
+	case stopsHosting && !inDatabase && t.ID.SDK() && (note.Code == model.WhyUnbind || note.Code == model.WhyChannel):
+		c.withdrawn[t.ID] = false
 	}
 	if !hostedNow {
 		delete(c.hostedSince, t.ID)
@@ -185,9 +188,9 @@ func (c *Tracker) recordUndo(s sim.Stamp, t *view.Term, by verdict.Decision) {
 	}
 	history.DecisionStep, history.by = s.Step, by
 	history.ByEdit = c.withdrawn[t.ID] || c.edits.arrivesIn(s, c.view.Places[t.Place].Service)
-	if c.withdrawn[t.ID] {
+	if _, isWithdrawn := c.withdrawn[t.ID]; isWithdrawn {
 		delete(c.withdrawn, t.ID)
-		return // An edit is the cause. The delete has merely waited for the answer to the create.
+		return // An edit or the program is the cause. The delete has merely waited for the answer to the create.
 	}
 	history.Causality = c.steps.traceToCreate(s.Step, t.ID, history)
 	history.HasPendingEdit = c.hasPendingEdit(t.ID, t.Place)

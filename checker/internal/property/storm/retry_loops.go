@@ -85,8 +85,11 @@ func (l *retryLoops) recordRefusal(s sim.Stamp, key requestKey, by sim.NodeID) {
 	l.streaks[key] = &refusalStreak{router: by, firstRefusal: s.At, lastRefusal: s.At, awaitsRetry: true}
 }
 
-// minBackoff returns the shortest wait before a retry that counts as backing off.
-func minBackoff(r *property.Run) sim.Duration { return r.Config.Params.RequestTimeout / 10 }
+// minBackoff returns the shortest wait before a retry that counts as backing off. A second always does, however
+// long requests may take.
+func minBackoff(r *property.Run) sim.Duration {
+	return min(r.Config.Params.RequestTimeout/10, sim.Second)
+}
 
 // handleRequest records a violation for each terminator in a create or remove request that is part of a tight
 // retry loop.

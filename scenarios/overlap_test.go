@@ -1,0 +1,68 @@
+package scenarios_test
+
+import (
+	"fmt"
+	"testing"
+
+	"gyre/internal/testkit/check"
+	"gyre/internal/ziti/testkit/plantest"
+)
+
+const (
+	oneProgram = "cluster controllers=1 routers=1\nsdk web via rtr1 client=sdk-golang\nseed 1\n"
+	oneService = threeControllers + "service web on rtr1\nseed 1\n1s elect ctl1\n"
+)
+
+// wantPasses runs each scenario with the fixes and with the reference unless it has a program.
+func wantPasses(t *testing.T, scenarios map[string]string) {
+	t.Helper()
+	for name, text := range scenarios {
+		p, algorithms := plantest.Parse(t, text+"\nsettle 45m"), []string{"ziti-fixed"}
+		if len(p.SDKs) == 0 {
+			algorithms = append(algorithms, "reference")
+		}
+		for _, algorithm := range algorithms {
+			o := runQuickly(t, p, algorithm)
+			for _, property := range o.Violated() {
+				t.Errorf("%s, in %s: %s: %s", name, algorithm, property, o.Why(property))
+			}
+		}
+	}
+}
+
+func TestOverlappingFaultsRaiseNoFalseAlarm(t *testing.T) {
+	wantPasses(t, map[string]string{
+		"a controller rejoins without a majority": oneService + "2s leave ctl3\n3s pause ctl2 for=10m\n3s join ctl3",
+		"a demotion leaves no majority": threeControllers + "sdk web via rtr1 client=ziti-sdk-c\nseed 1\n" +
+			"0s join ctl1 non-voter\n0s restart ctl2 down=3m",
+		"a slow link delivers after its repair": oneService +
+			"41s allow db on rtr1\n41s slow ctl1->ctl2 by=1m59s for=12m\n41s crash rtr1 for=2m\n41s bind db on rtr1",
+		"a lookup sees a router without its identity": "cluster controllers=2 routers=1\nservice web on rtr1\nseed 1\n" +
+			"link routers<->ctl1 latency=300ms\n5s lag ctl1 by=20s for=1m\n6s watch web every=10s until=16s\n" +
+			"6s host web on rtr1\n6s tunneler-off rtr1",
+		"a paused router works off binds that were given up": "cluster controllers=2 routers=1\n" +
+			"sdk web via rtr1 client=sdk-golang\nseed 55701\nlink routers<->ctl2 latency=1ms\n" +
+			"20s pause rtr1 for=10m\n20s rekey sdk1\n21s overload ctl2 x=30 for=10m",
+		"a link is too slow for a program's probes": oneProgram + "0s half-open rtr1->sdk1\n2m slow rtr1->sdk1 by=10s for=5m",
+		"requests have a long timeout": oneProgram +
+			"set request-timeout=30s\n1m crash ctl1 for=5m\n1m restart rtr1 down=1s",
+	})
+}
+
+func TestFollowerWaitsForTheRowOfADuplicateCreate(t *testing.T) {
+	const text = "cluster controllers=2 routers=1\nsdk web via rtr1 client=ziti-sdk-c\nseed %d\n" +
+		"0s read-only on for=40s\n0s restart sdk1\n15s restart controllers down=20s\n1m5s settle 1s"
+	for seed := 1; seed <= 10; seed++ {
+		check.Equal(t, fmt.Sprint("seed ", seed), runTextWith(t, "ziti-fixed", fmt.Sprintf(text, seed)).Violated(), nil)
+	}
+}
+
+// The router turns to ctl2, which has applied that the program may not host, and not yet that it may again.
+func TestRouterKeepsNewerPermissionsThanAFollowers(t *testing.T) {
+	const text = threeControllers + "sdk web via rtr1 client=sdk-golang\nseed 1\n%s\nlink rtr1<->ctl1 latency=1ms\n" +
+		"1s elect ctl1\n20s disconnect rtr1->ctl3\n1m lag ctl2 by=3m for=20m\n1m unbind web on sdk1\n" +
+		"1m10s bind web on sdk1\n5m disconnect rtr1->ctl1\nsettle 45m"
+	for revision, deletes := range map[string]uint64{"model 6": 2, "model 7": 1} {
+		check.Equal(t, revision, runTextWith(t, "ziti-fixed", fmt.Sprintf(text, revision)).Report.Deletes, deletes)
+	}
+}
