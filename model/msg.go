@@ -85,7 +85,7 @@ const (
 	RaftPacket
 	// Forward: follower->leader, a command to submit. [Req, Body=*Entry] (NewLogEntry)
 	Forward
-	// ForwardReply: leader->follower. [Req, Code, Index; N=ms in a crowd]
+	// ForwardReply: leader->follower. [Req, Code, Index; N=ms in a crowd; Term=the row that causes a Mismatch]
 	ForwardReply
 	// PeerHello: C->C on mesh connect. [Aux=version number]
 	PeerHello

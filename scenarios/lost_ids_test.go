@@ -53,3 +53,12 @@ func TestLaggingFollowerNamesTheIDThatTheLeaderHas(t *testing.T) {
 		"1m7s restart rtr1 down=1s\n1m30s settle 1s")
 	check.Equal(t, "creates", o.Report.Creates, 2)
 }
+
+// The router starts with its old data model, and the follower sends it the retirement a minute later.
+func TestRestartedRouterKeepsAServiceThatItKnowsToBeBack(t *testing.T) {
+	o := runTextWith(t, "ziti-fixed", threeControllers+"service web on rtr1\nseed 621\n1s elect ctl1\n"+
+		"20s disconnect rtr1->ctl1\n50s watch web every=1s until=5m\n58s489ms lag ctl2 by=90s for=3m\n"+
+		"1m1s840ms retire web on rtr1\n1m4s453ms host web on rtr1\n1m7s450ms restart rtr1 down=1s\nsettle 45m")
+	check.Equal(t, "deletes", o.Report.Deletes, 1)
+	check.Equal(t, o.Why("linearizable"), o.Breaks("linearizable"), false)
+}

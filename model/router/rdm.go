@@ -25,6 +25,10 @@ type dataModel struct {
 	saveScheduled bool   // the save timer is armed
 	deadlocked    bool   // B37
 
+	// newerPolicies has, as Index, the policies that validations have named and the model lacks. Only the fix for S36
+	// names any. They are sorted by service.
+	newerPolicies []model.Wanted
+
 	ignoresServices bool // B35
 	stale           bool // B57: the model lacks a change. OpenZiti does not know that, so only controllers look at it.
 }
@@ -95,10 +99,30 @@ func (d *dataModel) applyChange(from sim.NodeID, m *model.Msg) {
 	if m.Flags&model.Identity != 0 {
 		d.applyIdentityChange(m)
 	}
-	if m.Service != 0 && !d.ignoresServices {
+	if m.Service != 0 && !d.ignoresServices && !d.isUndoneLater(m) {
 		d.applyServiceChange(m)
 	}
 	d.scheduleSave()
+}
+
+// noteNewerPolicy belongs to the fix for S36. It is told the log index of a policy that lets the router host a service.
+func (d *dataModel) noteNewerPolicy(service model.ServiceID, index uint64) {
+	if index > max(d.index, d.newerPolicy(service)) {
+		d.newerPolicies = putService(d.newerPolicies, model.Wanted{Service: service, Index: index})
+	}
+}
+
+func (d *dataModel) newerPolicy(service model.ServiceID) uint64 {
+	if i, ok := slices.BinarySearchFunc(d.newerPolicies, service, byService); ok {
+		return d.newerPolicies[i].Index
+	}
+	return 0
+}
+
+// isUndoneLater reports whether a change takes a service away that the router knows to have got back since. After a
+// restart, a controller that lags sends such changes, although an earlier process has carried them out.
+func (d *dataModel) isUndoneLater(change *model.Msg) bool {
+	return change.N == 0 && change.Index < d.newerPolicy(change.Service) && d.r.applies(fixComputeIDs)
 }
 
 func (d *dataModel) applyIdentityChange(m *model.Msg) {
@@ -207,6 +231,12 @@ func (d *dataModel) Canon(c *sim.Canon) {
 		c.Int("", int64(w.N))
 		c.Count("v", w.Version, d.index)
 		c.Count("i", w.Index, d.index)
+	}
+	for _, w := range d.newerPolicies {
+		if w.Index > d.index {
+			c.Ref("newer", model.ClassService, uint64(w.Service))
+			c.Count("i", w.Index, d.index)
+		}
 	}
 	c.Node("source", d.subscribedTo)
 	c.Count("lease", d.subscriptionID, d.subscriptionID)

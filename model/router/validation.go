@@ -46,6 +46,7 @@ func (r *Router) handleValidation(task *model.Msg) {
 // confirms reports whether the router itself hosts a terminator that a controller asks about.
 func (r *Router) confirms(c model.Check) bool {
 	r.offerID(c.Term, hosting.Key{Service: c.Service, Index: c.N})
+	r.model.noteNewerPolicy(c.Service, c.Since)
 	return r.registry.Valid(c.Term)
 }
 
