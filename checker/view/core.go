@@ -124,7 +124,7 @@ func (v *View) findCore() core {
 		centre = leader
 	case isPartial:
 		return none(clock.PartialPartition)
-	case x.left != 0 || (x.members >= 1<<x.founders || x.votesChanged) && peers[centre] != x.members:
+	case x.left != 0 || (x.members >= 1<<x.founders || x.demoted != 0) && peers[centre] != x.members:
 		return none(clock.MembershipChange)
 	}
 	found := core{members: peers[centre] &^ slow}

@@ -25,6 +25,7 @@ type network struct {
 	up        controllers
 	members   controllers
 	nonVoters controllers
+	demoted   controllers            // voters whose vote the operator has taken away, unless raft has lost that request
 	founders  int                    // the members at the start, which come first in ctls
 	versions  [maxControllers]uint64 // as in their hellos; 0 is not known
 	// joining has the controllers that a leader was asked to add, and that nobody has listed as members yet.
@@ -32,6 +33,7 @@ type network struct {
 	// left has the controllers that the operator has ever removed, and rejoining those of them that it has added again.
 	left, rejoining controllers
 	listed          controllers // that any list of members has named
+	leftAt          uint64      // the end of the log at the last removal
 	listIndex       uint64      // of the newest list of members that a leader has sent
 	paused          map[sim.NodeID]bool
 	links           map[[2]sim.NodeID]linkState // links has an element for each direction of a link that is faulty.
@@ -49,8 +51,6 @@ type network struct {
 	unaware    [][2]sim.NodeID
 	lastRouter sim.NodeID // Programs have higher IDs.
 	ctlCrashed bool       // a controller has crashed
-	// votesChanged is set once the operator has given a member a vote, or taken it away.
-	votesChanged bool
 	// unnoticedUntil says, for a router and a program, until when the program may hold a connection that the router
 	// has lost.
 	unnoticedUntil map[[2]sim.NodeID]sim.Time
@@ -117,19 +117,23 @@ func (s *controllers) put(of controllers, in bool) {
 	}
 }
 
-// isMajority reports whether a set has more than half of the voters.
+// isMajority reports whether a set has more than half of the voters. Nothing tells whether a demotion has been
+// committed, so that has to hold with it and without it.
 func (x *network) isMajority(set controllers) bool {
+	isMostOf := func(voters controllers) bool {
+		return 2*bits.OnesCount16(uint16(set&voters)) > bits.OnesCount16(uint16(voters))
+	}
 	voters := x.members &^ x.nonVoters
-	return 2*bits.OnesCount16(uint16(set&voters)) > bits.OnesCount16(uint16(voters))
+	return isMostOf(voters) && (voters&^x.demoted == 0 || isMostOf(voters&^x.demoted))
 }
 
-func (x *network) isLastVoter(ctl sim.NodeID) bool { return x.members&^x.nonVoters == x.bitOf(ctl) }
-
-// setVote records whether the operator wants a controller to vote. Raft refuses to take the last vote away.
+// setVote records whether the operator wants a controller to vote.
 func (x *network) setVote(ctl sim.NodeID, votes bool) {
-	if bit := x.bitOf(ctl); votes || !x.isLastVoter(ctl) {
-		x.votesChanged = x.votesChanged || x.members&bit != 0 && votes == (x.nonVoters&bit != 0)
+	if bit := x.bitOf(ctl); votes || x.members&bit == 0 {
 		x.nonVoters.put(bit, !votes)
+		x.demoted &^= bit
+	} else {
+		x.demoted |= bit
 	}
 }
 
@@ -328,14 +332,14 @@ func (v *View) Told(node sim.NodeID, m *model.Msg) {
 			v.askedToAdd(node, m.Peer)
 			break
 		}
-		if net.isLastVoter(m.Peer) {
+		if isLastVoter := net.members&^net.nonVoters == net.bitOf(m.Peer); isLastVoter {
 			break // Raft refuses to remove it.
 		}
 		for _, set := range []*controllers{&net.members, &net.joining, &net.rejoining} {
 			set.put(net.bitOf(m.Peer), false)
 		}
 		v.updateServingControllers()
-		net.left |= net.bitOf(m.Peer)
+		net.left, net.leftAt = net.left|net.bitOf(m.Peer), v.Log.Index()
 		for i := range v.Routers {
 			v.Routers[i].retired |= net.bitOf(m.Peer)
 			v.updateCutOff(&v.Routers[i])

@@ -85,7 +85,8 @@ func (v *View) Listed(m *model.Msg) {
 	}
 	for _, ctl := range list.Nodes {
 		v.net.listed |= v.net.bitOf(ctl)
-		if predatesRemoval := v.net.left&v.net.bitOf(ctl) != 0 && m.Index <= v.net.listIndex; !predatesRemoval {
+		predatesRemoval := v.net.left&v.net.bitOf(ctl) != 0 && m.Index <= max(v.net.listIndex, v.net.leftAt)
+		if !predatesRemoval {
 			v.confirmJoin(ctl)
 		}
 	}
