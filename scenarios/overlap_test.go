@@ -2,6 +2,7 @@ package scenarios_test
 
 import (
 	"fmt"
+	"strings"
 	"testing"
 
 	"gyre/internal/testkit/check"
@@ -17,7 +18,10 @@ const (
 func wantPasses(t *testing.T, scenarios map[string]string) {
 	t.Helper()
 	for name, text := range scenarios {
-		p, algorithms := plantest.Parse(t, text+"\nsettle 45m"), []string{"ziti-fixed"}
+		if !strings.Contains(text, "settle") {
+			text += "\nsettle 45m"
+		}
+		p, algorithms := plantest.Parse(t, text), []string{"ziti-fixed"}
 		if len(p.SDKs) == 0 {
 			algorithms = append(algorithms, "reference")
 		}
@@ -35,6 +39,10 @@ func TestOverlappingFaultsRaiseNoFalseAlarm(t *testing.T) {
 		"a controller rejoins without a majority": oneService + "2s leave ctl3\n3s pause ctl2 for=10m\n3s join ctl3",
 		"a demotion leaves no majority": threeControllers + "sdk web via rtr1 client=ziti-sdk-c\nseed 1\n" +
 			"0s join ctl1 non-voter\n0s restart ctl2 down=3m",
+		"an election loses a demotion": oneService + "2m leave ctl2\n2m25ms elect ctl3\n2m25ms join ctl1 non-voter\n" +
+			"3m transfer\n3m leave ctl3",
+		"an election loses a return": threeControllers + "service web on rtr1\nseed 1\n" +
+			"1s stall controllers->ctl3 for=10m\n19s leave ctl2\n19s join ctl2\n19s wipe rtr1 for=1s\n19s30ms elect ctl2",
 		"a slow link delivers after its repair": oneService +
 			"41s allow db on rtr1\n41s slow ctl1->ctl2 by=1m59s for=12m\n41s crash rtr1 for=2m\n41s bind db on rtr1",
 		"a lookup sees a router without its identity": "cluster controllers=2 routers=1\nservice web on rtr1\nseed 1\n" +
@@ -55,6 +63,19 @@ func TestFollowerWaitsForTheRowOfADuplicateCreate(t *testing.T) {
 	for seed := 1; seed <= 10; seed++ {
 		check.Equal(t, fmt.Sprint("seed ", seed), runTextWith(t, "ziti-fixed", fmt.Sprintf(text, seed)).Violated(), nil)
 	}
+}
+
+func TestFixesHoldWhereFaultsOverlap(t *testing.T) {
+	wantPasses(t, map[string]string{
+		"a router keeps asking for the leader's list": oneService +
+			"20s disconnect rtr1->ctl3\n30s cost web on rtr1 to 3\n40s join ctl2 non-voter\n3m leave ctl1",
+		"a twin runs for a while": "cluster controllers=3 routers=2\nservice web on rtr1\nseed 1\ntwin rtr2 of rtr1\n" +
+			"0s crash rtr2\n1s elect ctl1\n54s start rtr2\n3m crash rtr2\nsettle 45m without=rtr2",
+		"a long backoff meets a controller that is cut off": threeControllers +
+			"sdk web via rtr1 client=ziti-edge-tunnel\nseed 3\nlink routers<->ctl3 latency=300ms\n0s elect ctl1\n" +
+			"1s half-open ctl3->ctl1\n1s cut ctl2<->controllers for=2m\n1s slow rtr1<->ctl1 by=4s for=2m\n" +
+			"1s crash rtr1 for=10s",
+	})
 }
 
 // The router turns to ctl2, which has applied that the program may not host, and not yet that it may again.

@@ -1,6 +1,8 @@
 package controller
 
 import (
+	"slices"
+
 	"gyre/model"
 	"gyre/sim"
 )
@@ -53,7 +55,15 @@ func (c *controller) routerUp(ch *channel, conn sim.ConnID) {
 func (c *controller) keepsConnection(ch *channel) bool {
 	young := c.now.Sub(ch.connectedAt) < c.params.ChurnLimit
 	heardRecently := c.now.Sub(ch.lastHeard) < c.params.CloseSilent
-	return young || heardRecently && c.applies(fixKeepLiveConnection)
+	return young || heardRecently && (c.tellsTwinsApart(ch.router) || c.applies(fixKeepLiveConnection))
+}
+
+// tellsTwinsApart reports whether a second process may claim a router's identity, and Gyre's own algorithms have to
+// refuse it as the fix for S24 does. Any other router that dials again has lost its connection, and need not wait.
+func (c *controller) tellsTwinsApart(router sim.NodeID) bool {
+	isOwnDesign := c.release == model.Reference || c.db.ideal
+	hasTwin := slices.ContainsFunc(c.cfg.Twins, func(t model.Twin) bool { return t.Of == router })
+	return isOwnDesign && hasTwin && !c.cfg.UpToRevision6
 }
 
 // refuseAfterHandshake closes a new connection after the router believes that it has connected (ziti#4196). It gets

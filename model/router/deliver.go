@@ -25,6 +25,7 @@ func (r *Router) handleMessage(in *sim.Input[model.Msg]) {
 		ch.gossipReady = false // Gossip has a handshake of its own.
 		ch.removesAsync = in.Msg.Flags&model.On != 0
 		r.handleHello(ch)
+		r.doubtChangedValues()
 	}
 	// Some releases block the reader for a while after a reconnect.
 	if readPaused := ch.readPausedUntil != sim.Never; readPaused {
@@ -47,7 +48,6 @@ func (r *Router) dispatchMessage(ch *channel, m *model.Msg) {
 	switch m.Kind {
 	case model.CtrlAddresses:
 		r.handleControllerList(ch.ctrl, m)
-		r.doubtChangedValues()
 	case model.LeaderIs:
 		r.handleLeaderAnnouncement(ch.ctrl, m)
 	case model.Heartbeat:

@@ -171,8 +171,8 @@ func (r *Router) handleRowValues(m *model.Msg) {
 	}
 }
 
-// doubtChangedValues repeats all values that checks have set, when a controller lists its peers, as it does on a new
-// connection. A row may have been replaced meanwhile by one with the configured values, of which nobody reports.
+// doubtChangedValues repeats all values that checks have set, when a controller connects. A row may have been replaced
+// meanwhile by one with the configured values, of which nobody reports.
 func (r *Router) doubtChangedValues() {
 	for _, h := range r.tunnel.health {
 		if h.next != (attr.Values{}) && r.repairsValues() {

@@ -46,10 +46,16 @@ func (r *Router) countRefusal(ch *channel, reply *model.Msg) {
 	}
 }
 
-// retryIfAvoided lets the reference retry soon if the router now avoids the controller of ch. Otherwise a backoff that
-// has grown long would add to the time that it took to notice.
+// retryIfAvoided lets the registries that back off retry soon if the router now avoids the controller of ch. Otherwise
+// a backoff that has grown long would add to the time that it took to notice.
 func (r *Router) retryIfAvoided(ch *channel) {
-	if reg, ok := r.registry.(optional.Retrier); ok && ch.refusals.persistent && !r.cfg.UpToRevision4 {
+	if !ch.refusals.persistent {
+		return
+	}
+	if reg, ok := r.registry.(optional.Retrier); ok && !r.cfg.UpToRevision4 {
+		reg.RetrySoon()
+	}
+	if reg, ok := r.edge.registry.(optional.Retrier); ok && r.bestWithoutRefusals() != nil {
 		reg.RetrySoon()
 	}
 }
@@ -60,7 +66,17 @@ func (r *Router) unlessRefusing(chosen *channel) *channel {
 	if chosen == nil || !chosen.refusals.persistent {
 		return chosen
 	}
-	var best *channel
+	best := r.bestWithoutRefusals()
+	if best == nil {
+		r.forgetRefusals()
+		return chosen
+	}
+	r.applies(fixAvoidRefusingController)
+	return best
+}
+
+// bestWithoutRefusals returns the most responsive channel whose controller does not keep refusing, or nil.
+func (r *Router) bestWithoutRefusals() (best *channel) {
 	for _, i := range r.mapEntries {
 		ch := &r.channels[i]
 		isUsable := ch.connected() && !ch.heartbeat.unresponsive && !ch.refusals.persistent
@@ -68,11 +84,6 @@ func (r *Router) unlessRefusing(chosen *channel) *channel {
 			best = ch
 		}
 	}
-	if best == nil {
-		r.forgetRefusals()
-		return chosen
-	}
-	r.applies(fixAvoidRefusingController)
 	return best
 }
 

@@ -9,7 +9,10 @@ import (
 	"gyre/sim"
 )
 
-var _ optional.DisconnectListener = (*registry)(nil)
+var (
+	_ optional.DisconnectListener = (*registry)(nil)
+	_ optional.Retrier            = (*registry)(nil)
+)
 
 // This file has the fixes for the open bugs, as far as they concern the terminators of SDKs. They are Gyre's, not
 // OpenZiti's, and do what their namesakes in package loop do.
@@ -61,6 +64,18 @@ func (r *registry) queueDueRetries() {
 			r.env.Limiter().Failed(t.takeSlot()) // Give up the previous attempt, and free its slot if it still has one.
 			t.outstandingCreate = 0
 			r.queueEstablish(t)
+		}
+	}
+}
+
+// RetrySoon belongs to the fix for S52. The router calls it when it turns to another controller, which the creates need
+// not wait for.
+func (r *registry) RetrySoon() {
+	soon := r.env.Now().Add(pauseMin)
+	for _, t := range r.terms {
+		if t.state == model.Establishing && t.retryAt > soon && r.applies(fixAvoidRefusals) {
+			t.retryAt = soon
+			r.pollBy(soon)
 		}
 	}
 }

@@ -29,6 +29,7 @@ const (
 	fixCreateTimesOut       model.Suspect = 34
 	fixAcceptLateRemoval    model.Suspect = 37
 	fixCloseSilentBind      model.Suspect = 51
+	fixAvoidRefusals        model.Suspect = 52
 	fixRemoveRefusedRow     model.Suspect = 53
 	fixConfirmValidatedBind model.Suspect = 57
 	fixReconcileCreate      model.Suspect = 61
