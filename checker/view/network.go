@@ -333,7 +333,11 @@ func (v *View) Told(node sim.NodeID, m *model.Msg) {
 			break
 		}
 		if isLastVoter := net.members&^net.nonVoters == net.bitOf(m.Peer); isLastVoter {
-			break // Raft refuses to remove it.
+			// Raft refuses to remove it, unless an election has lost an earlier removal. The leader's lists will tell.
+			if net.left != 0 {
+				net.rejoining |= net.left | net.bitOf(m.Peer)
+			}
+			break
 		}
 		for _, set := range []*controllers{&net.members, &net.joining, &net.rejoining} {
 			set.put(net.bitOf(m.Peer), false)

@@ -55,6 +55,9 @@ func (x *staysConverged) Follow(r *property.Run, e *property.Event) {
 	if e.Kind != property.PlaceWentWrong || hasBoth || !r.RouterConnected(e.Place) {
 		return
 	}
+	if e.Term.ID.SDK() && e.How == verdict.EntryLeft && r.CreateForbidden(e.Place) {
+		return // A router ends a bind whose create the policies refuse, even if an earlier create has made a row.
+	}
 	byCreate := x.causedByOwnCreate(r, e)
 	if !byCreate && !r.ReactionsOver(e.Place) {
 		return
