@@ -11,6 +11,7 @@ import (
 
 const (
 	oneProgram = "cluster controllers=1 routers=1\nsdk web via rtr1 client=sdk-golang\nseed 1\n"
+	jvmProgram = "cluster controllers=1 routers=1\nsdk web via rtr1 client=ziti-sdk-jvm\n"
 	oneService = threeControllers + "service web on rtr1\nseed 1\n1s elect ctl1\n"
 )
 
@@ -41,6 +42,10 @@ func TestOverlappingFaultsRaiseNoFalseAlarm(t *testing.T) {
 			"0s join ctl1 non-voter\n0s restart ctl2 down=3m",
 		"an election loses a demotion": oneService + "2m leave ctl2\n2m25ms elect ctl3\n2m25ms join ctl1 non-voter\n" +
 			"3m transfer\n3m leave ctl3",
+		"an election loses a removal": threeControllers + "sdk web via rtr1 client=sdk-golang\nseed 5\n" +
+			"0s leave ctl1\n0s leave ctl2\n5s leave ctl3",
+		"a bind is refused just after its row was made": jvmProgram + "seed 12800\n10s rekey sdk1\n" +
+			"10s700ms delete web on rtr1\n10s700ms restart ctl1 down=4s290ms\n10s820ms deny web on sdk1",
 		"an election loses a return": threeControllers + "service web on rtr1\nseed 1\n" +
 			"1s stall controllers->ctl3 for=10m\n19s leave ctl2\n19s join ctl2\n19s wipe rtr1 for=1s\n19s30ms elect ctl2",
 		"a slow link delivers after its repair": oneService +
@@ -69,6 +74,13 @@ func TestFixesHoldWhereFaultsOverlap(t *testing.T) {
 	wantPasses(t, map[string]string{
 		"a router keeps asking for the leader's list": oneService +
 			"20s disconnect rtr1->ctl3\n30s cost web on rtr1 to 3\n40s join ctl2 non-voter\n3m leave ctl1",
+		"a program listens again after its session has ended": "cluster controllers=1 routers=1\n" +
+			"sdk web via rtr1 legacy=ctl1 client=ziti-sdk-jvm\nseed 1\n" +
+			"20s crash rtr1 for=5m\n20s unbind web on sdk1\n20s bind web on sdk1\n20s restart rtr1 down=4s",
+		"a program starts without a router that it may use": jvmProgram +
+			"seed 1\n30s restart sdk1 down=1m\n1m20s deny web on sdk1\n1m40s allow web on sdk1",
+		"only a create with the old key arrives": oneProgram +
+			"20s restart sdk1 down=15s\n30s half-open rtr1->ctl1\n40s rekey sdk1",
 		"a twin runs for a while": "cluster controllers=3 routers=2\nservice web on rtr1\nseed 1\ntwin rtr2 of rtr1\n" +
 			"0s crash rtr2\n1s elect ctl1\n54s start rtr2\n3m crash rtr2\nsettle 45m without=rtr2",
 		"a long backoff meets a controller that is cut off": threeControllers +

@@ -15,9 +15,13 @@ func (h *Host) handleBindClosed(r *router, b *bind, m *model.Msg) {
 		return
 	}
 	r.refusals++ // in a row, for the backoff
+	sessionEnded := (m.Code == model.WhySession || m.Flags&model.StartOver != 0) && b.session == l.session
 	switch h.config.Client.Kind {
 	case model.JVMClient:
 		h.endListener(l, m.Code)
+		if sessionEnded && h.hasRelistenFix() { // The next listener would be refused in the same way.
+			l.session = 0
+		}
 	case model.CClient:
 		h.rebindLikeC(l, r, b)
 	default:
@@ -25,9 +29,7 @@ func (h *Host) handleBindClosed(r *router, b *bind, m *model.Msg) {
 			h.endListener(l, m.Code)
 			return
 		}
-		sessionEnded := m.Code == model.WhySession || m.Flags&model.StartOver != 0
-		isCurrentSession := b.session == l.session
-		h.rebindLikeGo(r, sessionEnded && isCurrentSession)
+		h.rebindLikeGo(r, sessionEnded)
 	}
 }
 
@@ -54,6 +56,7 @@ const (
 	fixListenAgain        model.Suspect = 44
 	fixLeaveRemovedIssuer model.Suspect = 48
 	fixRedialSoon         model.Suspect = 49
+	fixProbeTimesOut      model.Suspect = 82
 )
 
 // rebindLikeGo is the reaction of sdk-golang to the end of a bind: it binds again at once, and refreshes its session.
@@ -164,6 +167,9 @@ func (h *Host) nextRefreshDelay(l *listener) sim.Duration {
 	// The C and JVM SDKs use fixed intervals, of which only the C SDK has a short one.
 	client := h.config.Client
 	if client.Kind == model.CClient && (client.Tunneler || h.has(model.DropsUnlisted) || tooFew) {
+		return cServicePoll
+	}
+	if client.Kind == model.JVMClient && tooFew && h.applies(fixListenAgain) { // It may get its permission back.
 		return cServicePoll
 	}
 	return goServicePoll

@@ -6,7 +6,8 @@ import (
 )
 
 // An SDK measures the latency of each channel, and closes one over which nothing has come since it asked
-// (LatencyCheckInterval in ziti/ziti.go, LATENCY_INTERVAL in library/channel.c). ziti-sdk-jvm asks, and closes nothing.
+// (LatencyCheckInterval in ziti/ziti.go, LATENCY_INTERVAL in library/channel.c). ziti-sdk-jvm asks every minute, and
+// waits for the answer for ever (S82).
 const (
 	probeEveryGo = 30 * sim.Second
 	probeEveryC  = 1 * sim.Minute
@@ -14,9 +15,9 @@ const (
 )
 
 // sendProbes sends a latency probe over every open channel, and arms the timers for its timeout and for the next
-// round. It does nothing for ziti-sdk-jvm or where the scenario needs no probes.
+// round. It does nothing where the scenario needs no probes, or where they have no effect.
 func (h *Host) sendProbes() {
-	if !h.config.Probes || h.config.Client.Kind == model.JVMClient {
+	if !h.config.Probes || h.config.Client.Kind == model.JVMClient && !h.has(fixProbeTimesOut) {
 		return
 	}
 	for i := range h.routers {
@@ -26,7 +27,7 @@ func (h *Host) sendProbes() {
 		}
 	}
 	every := probeEveryGo
-	if h.config.Client.Kind == model.CClient {
+	if h.config.Client.Kind == model.CClient || h.config.Client.Kind == model.JVMClient {
 		every = probeEveryC
 	}
 	h.out.Arm(timerProbeTimeout, probeWait)
@@ -36,7 +37,8 @@ func (h *Host) sendProbes() {
 // closeSilent closes the channels whose routers have not answered.
 func (h *Host) closeSilent() {
 	for i := range h.routers {
-		if r := &h.routers[i]; r.probeUnanswered {
+		r := &h.routers[i]
+		if r.probeUnanswered && (h.config.Client.Kind != model.JVMClient || h.applies(fixProbeTimesOut)) {
 			h.closeChannel(r)
 			r.failedDials++
 		}

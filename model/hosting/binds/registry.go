@@ -136,6 +136,7 @@ func (r *registry) CreateReply(m *model.Msg) {
 	if i, found := r.find(m.Term); found && m.Req >= r.terms[i].firstValidReq {
 		t := r.terms[i]
 		t.awaitsRepeat = false // cancel any scheduled repeat of the request
+		r.doubtSupersededValues(t, m)
 		r.resolveCreate(t, m)
 		switch {
 		case m.Code == model.OK:

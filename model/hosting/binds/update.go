@@ -95,6 +95,16 @@ func (r *registry) compareValues(t, old *terminator) {
 	}
 }
 
+// doubtSupersededValues belongs to the fix for S78. An earlier create may have made the row with the initial values,
+// which no controller reports, and the last create may fail. So only the answer to the last one establishes t.
+func (r *registry) doubtSupersededValues(t *terminator, reply *model.Msg) {
+	isSuperseded := r.has(fixRemoveWaitsForCreate) && reply.Req != t.outstandingCreate
+	mayDiffer := reply.Code == model.OK && t.state == model.Establishing && t.Values != attr.Values{}
+	if isSuperseded && mayDiffer && r.applies(fixReportRowValues) {
+		t.recreateNeeded = true
+	}
+}
+
 // RowHas implements SDK for the fix for S78.
 func (r *registry) RowHas(id model.TermID, values attr.Values) {
 	r.Finish()

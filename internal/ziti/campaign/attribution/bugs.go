@@ -85,6 +85,7 @@ var suspects = []suspect{
 	{49, "reachable", "a program waits for minutes before it dials a router or a controller that is back"},
 	{50, storm + " " + leftOver, "with one worker, forwarded writes time out in the leader's queue (withdrawn)"},
 	{51, missing, "a router deletes the terminator of a silent program, and does not tell it"},
+	{82, missing, "a program with ziti-sdk-jvm does not notice that its channel to a router is dead"},
 	{52, storm, "a router keeps sending its writes to a controller that is cut off from the leader"},
 	{54, missing, "a controller that has not seen a new permission keeps refusing it"},
 	{58, missing + " no-storm no-stuck", "a follower's old list of members makes a router drop the leader"},

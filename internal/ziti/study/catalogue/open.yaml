@@ -7,6 +7,7 @@ commits:
   ziti: 7df383d29a3cc9dec6a4ad44cac4587fec883e58
   sdk-golang: 670ae263f53d6404fdcaa276cc2a62340036a03a
   ziti-sdk-c: abc980ea56abf74ac8491a41fd386ac91b2acdde
+  ziti-sdk-jvm: 695a3e0f198ff78d57cbce50424543e3344be8d0
   channel: bee0793d7dfad4a4d16978890e1a26d75cff3194
 
 harmless: [S07, S13, S17, S20, S21, S22, S23, S25, S26, S28]
@@ -1352,6 +1353,25 @@ bugs:
     fix: >-
       Return the log index with the error of an applied command, and let the follower wait for it before it reads. If that
       wait times out, answer that the controller is busy.
+    upstream:
+      - edge#1355 asked for that second look, before there were followers. A search of the issues found no report of this case.
+
+  - name: S82
+    title: ziti-sdk-jvm waits for ever for the answer to its latency probe
+    symptom: >-
+      A program believes that it hosts, and has no terminator, until something else ends its connection. The operating
+      system does after its last retransmission, and so does the next update of an OIDC token. The model leaves both out.
+    preconditions:
+      - A program hosts with ziti-sdk-jvm, and the router has lost its connection.
+      - The program's packets are dropped without a reset, as by a firewall that has forgotten the connection.
+    source:
+      - at: ziti-sdk-jvm/ziti/src/main/kotlin/org/openziti/impl/ChannelImpl.kt:300-323
+        what: The latency check awaits its reply without a timeout, so it never closes the channel.
+    scenario: scenarios/suspects/S82-unanswered-probe.txt
+    shows: no-missing
+    fix: Give the probe a timeout, and close a channel over which nothing has come since, as the SDKs for Go and C do.
+    upstream:
+      - ziti-sdk-c#216 and sdk-golang#159 added such timeouts. A search of the issues found no report for ziti-sdk-jvm.
 
   # These were found by running OpenZiti's own code in virtual time. Their scenarios have the steps and the fixes.
 
