@@ -8,10 +8,11 @@ import (
 	"strings"
 	"testing"
 
+	"golang.org/x/tools/txtar"
+
 	"gyre/checker/verdict"
 	"gyre/internal/testkit/longtest"
 	"gyre/internal/ziti/campaign/drift"
-	"gyre/internal/ziti/campaign/drill"
 	"gyre/model"
 	"gyre/scenarios/generate"
 	"gyre/scenarios/plan"
@@ -189,18 +190,24 @@ func frozenRun(t *testing.T, p *plan.Plan, a model.Algorithm) string {
 	return line
 }
 
-// The file has the frozen runs of the sixth revision, and is never recorded again.
+// The files have the frozen runs of the sixth revision and their scenarios, and are never recorded again.
 func TestSixthRevisionKeepsItsRuns(t *testing.T) {
 	text, err := os.ReadFile("testdata/frozen-6.txt")
+	if err != nil {
+		t.Fatal(err)
+	}
+	stored, err := txtar.ParseFile("testdata/frozen-6-scenarios.txt")
 	if err != nil {
 		t.Fatal(err)
 	}
 	lines := strings.Split(strings.TrimSpace(string(text)), "\n")
 	for _, want := range lines[:longtest.Or(len(model.Algorithms()), len(lines))] {
 		words := strings.Fields(want)
-		seed := sim.Seed(atoi(t, strings.TrimPrefix(words[0], "fuzz-")))
-		p := drill.UpgradingTo(generate.Plan(seed, frozenConfig(seed)), model.Ziti210)
-		p.Revision = 6
+		file := stored.Files[atoi(t, strings.TrimPrefix(words[0], "fuzz-"))-1]
+		p, err := plan.Parse(file.Name, string(file.Data))
+		if err != nil {
+			t.Fatal(err)
+		}
 		if got := frozenRun(t, p, lookUpAlgorithm(t, words[1])); got != want {
 			t.Errorf("got  %s\nwant %s", got, want)
 		}

@@ -50,7 +50,7 @@ func TestWorstPassingRun(t *testing.T) {
 
 // compareHarm runs the scenario of a seed, and says in a word how its harm compares with that of the reference.
 func compareHarm(t *testing.T, seed sim.Seed, algorithm string) string {
-	p := generate.Long(seed, generate.Config{OneRelease: true, SDKs: algorithm == "ziti-2.1.0"})
+	p := longScenario(seed, generate.Config{OneRelease: true, SDKs: algorithm == "ziti-2.1.0"})
 	addNoise(t, p, seed)
 	o := runQuickly(t, p, algorithm)
 	if !passes(o) {

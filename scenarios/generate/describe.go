@@ -76,25 +76,11 @@ func sizeClass(n, a, b, c int) int {
 func (d *Distribution) Missing() []string {
 	var missing []string
 	for _, h := range plan.Directives() {
-		if !h.Head && isGenerated(h.Verb) && d.Verbs[h.Verb] == 0 {
+		if !h.Head && d.Verbs[h.Verb] == 0 {
 			missing = append(missing, h.Verb)
 		}
 	}
 	return missing
-}
-
-// isGenerated reports whether the generator can produce a directive. A few are for hand-written scenarios only.
-func isGenerated(verb string) bool {
-	switch verb {
-	case "watch": // generated scenarios look services up one by one
-		return false
-	case "drain": // Choose draws it, for ziti-gossip only
-		return false
-	// Drawing these would change the scenarios of all seeds.
-	case "clone", "tunneler-off", "tunneler-on", "call", "restore", "cost", "precedence", "rekey":
-		return false
-	}
-	return true
 }
 
 // String renders the distribution as a table of percentages, followed by the directives that never occurred.

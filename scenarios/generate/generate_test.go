@@ -2,6 +2,8 @@ package generate_test
 
 import (
 	"reflect"
+	"slices"
+	"strings"
 	"testing"
 
 	"gyre/internal/testkit/longtest"
@@ -15,10 +17,9 @@ import (
 	"gyre/sim"
 )
 
-// A generated scenario reads back as itself, depends on the seed only, and has no directive that is skipped.
+// A generated scenario reads back as itself, depends on the seed only, and runs to its end.
 func TestGeneratedScenarioIsValidAndDeterministic(t *testing.T) {
 	seeds, played := longtest.OrAtNight(longtest.Or(100, 500), 5000), longtest.OrAtNight(longtest.Or(4, 10), 100)
-	skipped := 0
 	for i := range seeds {
 		seed := sim.Seed(i)
 		c := generate.Config{}
@@ -46,53 +47,101 @@ func TestGeneratedScenarioIsValidAndDeterministic(t *testing.T) {
 		if o.Fault != nil || o.Limit != nil {
 			t.Errorf("seed %d: %v %v\n%s", i, o.Fault, o.Limit, text)
 		}
-		if len(o.Skipped) > 0 {
-			skipped++
-			t.Errorf("seed %d: %v\n%s", i, o.Skipped, text)
-		}
 	}
 }
 
-// A fault-free scenario has writes of the operator and nothing else, whatever the strategy.
-func TestGenerateFaultFree(t *testing.T) {
-	orders := map[string]bool{}
-	for _, verb := range []string{"host", "retire", "bind", "unbind", "allow", "deny", "toggle", "delete", "touch",
-		"touch-identity", "lookup", "connect", "disconnect"} {
-		orders[verb] = true
+func TestScenariosKeepToTheirConfiguration(t *testing.T) {
+	faults := []string{
+		"break", "clone", "crash", "cut", "elect", "half-open", "join", "lag", "leave", "overload", "pause", "read-only",
+		"restart", "restore", "skew", "slow", "stall", "transfer", "upgrade", "wipe",
 	}
-	for i := range 1000 {
-		p := generate.Plan(sim.Seed(i), generate.Config{FaultFree: true, Depth: i % 2 * 3})
-		for k := range p.Steps {
-			if verb := p.Steps[k].Verb; !orders[verb] {
-				t.Fatalf("seed %d: %s is a fault\n%s", i, verb, p)
+	without := []string{"rebind", "listen", "start", "connect", "call", "touch", "slow"}
+	for _, c := range []struct {
+		config   generate.Config
+		ruledOut []string
+	}{
+		{generate.Config{FaultFree: true, Controllers: 3, Routers: 2, Services: 1, Cards: 14}, faults},
+		{generate.Config{Without: without, Controllers: 1, Routers: 1, Services: 4, Cards: 14}, without},
+		{generate.Config{OneRelease: true, Controllers: 5, Routers: 2, Services: 12, Cards: 1}, []string{"upgrade"}},
+	} {
+		for seed := range sim.Seed(300) {
+			config := c.config
+			config.SDKs, config.Busy, config.Shared, config.Depth = seed%2 == 0, seed%3 == 0, seed%5 == 0, int(seed%7/6)
+			p, services := generate.Plan(seed, config), 0
+			for _, s := range p.Services {
+				services += max(1, s.Count)
+			}
+			isRuledOut := func(d plan.Directive) bool { return slices.Contains(c.ruledOut, d.Verb) }
+			isTooLarge := p.Controllers+p.Spares > config.Controllers || p.Routers > config.Routers || services > config.Services
+			if slices.ContainsFunc(p.Steps, isRuledOut) || isTooLarge || !config.SDKs && len(p.SDKs)+len(p.Twins) > 0 {
+				t.Fatalf("%+v gives\n%s", config, p)
 			}
 		}
 	}
 }
 
-// Every directive is drawn sooner or later, and the likely ones often.
-func TestEveryDirectiveIsGenerated(t *testing.T) {
-	longtest.BeforeMerge(t, "it generates 2,000 scenarios")
-	d := &generate.Distribution{}
-	for i := range 2000 {
-		d.Add(generate.Plan(sim.Seed(i), generate.Config{SDKs: true}))
-	}
-	t.Logf("\n%s", d)
-	if missing := d.Missing(); len(missing) > 0 {
-		t.Errorf("never drawn: %v", missing)
-	}
-	for verb, n := range d.Verbs {
-		if n < 20 {
-			t.Errorf("%s is in %d of %d plans only", verb, n, d.Plans)
+func TestScenariosOfOneClusterHaveTheSameNodes(t *testing.T) {
+	first := generate.Plan(1, generate.Config{Cluster: 9, SDKs: true})
+	for seed := range sim.Seed(20) {
+		p := generate.Plan(seed, generate.Config{Cluster: 9, SDKs: true})
+		if !reflect.DeepEqual(p.Names().Nodes, first.Names().Nodes) || !reflect.DeepEqual(p.Services, first.Services) {
+			t.Fatalf("these differ:\n%s\n%s", first, p)
 		}
+	}
+}
+
+func TestEveryHostOfASharedServiceGetsItsSteps(t *testing.T) {
+	const seeds = 100
+	both := 0
+	for seed := range sim.Seed(seeds) {
+		p := generate.Plan(seed, generate.Config{Shared: true})
+		if on := p.Services[0].On; len(on) < 2 {
+			t.Fatalf("only %v hosts the service in\n%s", on, p)
+		}
+		hits := func(router string) bool {
+			return slices.ContainsFunc(p.Steps, func(d plan.Directive) bool { return strings.Contains(plan.Text(&d), router) })
+		}
+		if hits("rtr1") && hits("rtr2") {
+			both++
+		}
+	}
+	if both < seeds*2/3 {
+		t.Errorf("%d of %d scenarios have steps for both hosts", both, seeds)
+	}
+}
+
+func TestScenariosComeInAllSizes(t *testing.T) {
+	longtest.BeforeMerge(t, "it generates 3,000 scenarios")
+	d := &generate.Distribution{}
+	for seed := range sim.Seed(3000) {
+		d.Add(generate.Plan(seed, generate.Config{SDKs: true}))
 	}
 	for n := 1; n <= plan.ControllersMax; n++ {
 		if d.Controllers[n] == 0 {
 			t.Errorf("no plan has %d controllers", n)
 		}
 	}
-	if min(d.Routers[3], d.Services[3], d.Steps[3]) == 0 || d.Several < 1500 || d.Latency < 800 || d.Toggles < 800 {
+	if min(d.Routers[3], d.Services[3], d.Steps[3]) == 0 {
 		t.Errorf("blind spots:\n%s", d)
+	}
+}
+
+func TestScenariosBreakTheReleaseAndNoCorrectAlgorithm(t *testing.T) {
+	seeds, broken := longtest.OrAtNight(longtest.Or(40, 500), 3000), 0
+	options := play.Options{NoDigest: true, Lean: true, Hush: true}
+	for seed := range sim.Seed(seeds) {
+		p := generate.Plan(seed+1, generate.Config{Controllers: 3, Routers: 2, Services: 3, OneRelease: true})
+		for _, algorithm := range []string{"reference", "ideal"} {
+			if violated := plantest.Play(t, p, algorithm, options).Violated(); violated != nil {
+				t.Errorf("%s violates %v in\n%s", algorithm, violated, p)
+			}
+		}
+		if plantest.Play(t, p, "ziti-2.1.0", options).Violated() != nil {
+			broken++
+		}
+	}
+	if broken < seeds/10 {
+		t.Errorf("ziti-2.1.0 fails in %d of %d scenarios, want a tenth at least", broken, seeds)
 	}
 }
 

@@ -67,3 +67,9 @@ func maxTerminators(p *plan.Plan) int {
 	p.EachSDK(func(s *plan.SDKs, _ sim.NodeID) { n += len(p.Resolve(s.Via, noLeader)) })
 	return n
 }
+
+// Zero values with a meaning of their own.
+const (
+	noLeader   sim.NodeID    = 0 // the leader for Plan.Resolve: none is known while a scenario is generated
+	anyRelease model.Release = 0
+)

@@ -56,9 +56,6 @@ func TestHistoryAgreesWithTheTrace(t *testing.T) {
 				seed := sim.Seed(1000*i + n)
 				c := generate.Config{Controllers: 5, Routers: 3, Services: 3, SDKs: isRelease, OneRelease: !isRelease}
 				p := generate.Plan(seed, c)
-				if n%2 == 1 {
-					p = generate.Dense(seed, c)
-				}
 				if algorithm == "ziti-gossip" {
 					p = generate.Choose(p, seed)
 				}

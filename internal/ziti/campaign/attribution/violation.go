@@ -23,7 +23,7 @@ type Violation struct {
 	Symptom string `json:"symptom,omitempty"` // takes the place of the causal class, for an unexplained outage
 	// IsUnnamed means that it goes with the known causes, but that no bug was found for it.
 	IsUnnamed bool `json:"unnamed,omitempty"`
-	// Extra is the kind of its scenario, such as dense, if a search has run that beside the scenario of a seed. Run then
+	// Extra is the kind of its scenario, such as short, if a search has run that beside the scenario of a seed. Run then
 	// tells the runs of that seed apart.
 	Extra string `json:"extra,omitempty"`
 	Run   int    `json:"run,omitempty"`

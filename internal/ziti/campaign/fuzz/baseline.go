@@ -322,7 +322,7 @@ var ratedKinds = []string{"all", kindSDK, kindUpgrade}
 
 // isGenerated reports whether the portfolio generates the scenario of a seed from scratch.
 func isGenerated(seed sim.Seed) bool {
-	strategy, _ := strategyOf(portfolioBeforeBusy, seed)
+	strategy, _ := strategyOf("portfolio", false, false, seed)
 	return strategy != "coverage" && strategy != "stories"
 }
 
@@ -340,7 +340,7 @@ func (c *Config) generatedGroups(p *plan.Plan) (groups []baseline.Group) {
 // those that mutate earlier ones, and variations that keep the seed of their scenario. Nor has a baseline rates for
 // the strategies busy and hosts.
 func (w *watch) groupsOf(c *Config, seed sim.Seed, p *plan.Plan) []baseline.Group {
-	strategy, rng := strategyOf(c.mix(), seed)
+	strategy, rng := c.strategyOf(seed)
 	varied := c.Scenario
 	switch {
 	case strategy == "coverage" || strategy == "busy" || strategy == "hosts":

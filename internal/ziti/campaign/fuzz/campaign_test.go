@@ -360,7 +360,7 @@ func TestBaselineViolationsAreIgnored(t *testing.T) {
 				if err != nil {
 					t.Fatal(err)
 				}
-				if got, want := violates(o, f.Bucket.Property), a.Name == f.Bucket.Algorithm; got != want {
+				if got, want := o.Breaks(f.Bucket.Property), a.Name == f.Bucket.Algorithm; got != want {
 					t.Errorf("%s, shrink %d: violated in %s: %v\n%s", f.Bucket, c.Shrink, a.Name, got, f.Plan)
 				}
 			}

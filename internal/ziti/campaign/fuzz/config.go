@@ -69,12 +69,8 @@ type Config struct {
 
 	onlyRates     bool          // the runs are only counted for a baseline, so their evaluations need no further runs
 	sites         []survey.Site // of Scenario, for a sweep
-	predatesBusy  bool          // the campaign resumes a journal whose portfolio lacks the strategy busy
-	predatesHosts bool          // or the strategy hosts
-	predatesSmall bool          // or the exhaustive search
 	extras        bool          // it was limited by time when it began: see hasExtras
 	baseScenarios []*plan.Plan  // the built-in scenarios that the strategy "stories" mutates
-	excluded      string        // name of a built-in scenario that is not used
 	build         string        // identifies the running build of Gyre
 
 	runPlan func(p *plan.Plan, o play.Options) (*play.Outcome, error) // play.Run, except in tests
@@ -87,7 +83,7 @@ func Strategies() [][2]string {
 		{"uniform", "generate every scenario from scratch"},
 		{"coverage", "mutate scenarios that reached new states"},
 		{"busy", "generate scenarios with repeated faults and steady calls and edits"},
-		{"hosts", "generate scenarios in which a fault and a change hit the same host of a service"},
+		{"hosts", "generate scenarios in which several hosts share a service"},
 		{"priority", "a random latency per link direction, changed at a few points (PCT)"},
 		{"small", "every scenario of up to three steps on small clusters, the shortest first, and longer ones beside them"},
 		{"stories", "mutate the built-in scenarios and those of known bugs"},

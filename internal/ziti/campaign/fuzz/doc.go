@@ -15,9 +15,9 @@
 // again. One that has only --for continues with the next seed, and says how many seeds only the other build has run
 // (foreign in --json). If this build finishes none, the exit code is 3.
 //
-// The reference skips scenarios that have programs with an SDK or nodes of older releases. Generated upgrades begin
-// with the release before the newest. A campaign that also runs older releases generates only what all of its
-// algorithms can run.
+// The reference skips scenarios that have programs with an SDK, twins or nodes of older releases. Generated upgrades
+// begin with the release before the newest. A campaign that also runs older releases generates only what all of
+// its algorithms can run.
 //
 // # Strategies
 //
@@ -26,10 +26,9 @@
 //   - uniform generates it from scratch.
 //   - coverage mutates one that has reached a new state, which suits long campaigns.
 //   - busy generates one with a repeated fault and steady calls and edits. The baseline has no rates for it.
-//   - hosts aims several faults and changes at each host of one service. Its programs have different SDKs and use
-//     different routers. The baseline has no rates for it.
+//   - hosts generates one in which several hosts share a service. The baseline has no rates for it.
 //   - priority changes random link latencies at a few points, to provoke rare orders of messages (PCT, ASPLOS 2010).
-//   - small draws one from the table of verbs. Each seed also runs a share of all small scenarios: see package small.
+//   - small generates one, and also runs a share of all small scenarios: see package small.
 //   - stories mutates a built-in scenario.
 //   - sweep adds one crash, stale answer or lost message. With --scenario, it tries each such fault in turn.
 //
@@ -37,11 +36,10 @@
 //
 //   - Six drills that the baseline does not have, among them a failover drill and a paired one. They are usually the
 //     first runs to catch a mistake in the model.
-//   - Four bursts. A burst has one terminator, and disturbs the raft log, the router's connections and the policies
-//     within seconds. Bursts are usually the first runs to find a bug of the release.
-//   - Two dense scenarios, which are small clusters in which two short timelines overlap. They run with the fixes of
-//     the three most common bugs. A new violation is then tried without those fixes, and counts only if it remains.
-//   - One scenario of the strategy hosts, and a share of all small scenarios.
+//   - Nine short scenarios on small clusters, which are usually the first runs to find a bug of the release. Three run
+//     with the fixes of the three most common bugs. A new violation is then tried without those fixes, and counts only
+//     if it remains.
+//   - After the first thousand seeds, a share of all small scenarios.
 //
 // # Several violations in one run
 //

@@ -116,7 +116,7 @@ func TestSeedIsNamedOnlyIfItGivesItsScenarioAlone(t *testing.T) {
 	s := newSubject(&c)
 	for n := range uint64(160) {
 		seed := c.seed(n)
-		if strategy, _ := strategyOf(c.mix(), seed); strategy == "sweep" { // That takes a run, and has no pool.
+		if strategy, _ := c.strategyOf(seed); strategy == "sweep" { // That takes a run, and has no pool.
 			s.feedback.learn(n, &seedRecord{}, nil)
 			continue
 		}

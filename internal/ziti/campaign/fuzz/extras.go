@@ -14,23 +14,21 @@ import (
 )
 
 // A search of a release with fixes or of ziti-fixed that is limited by time does more with each seed than run its
-// scenario. It also runs fresh drills, bursts and other small scenarios, which find other bugs, and most mistakes
-// sooner. These never change what the seed's own scenario is, nor the rates that are compared with the baseline.
+// scenario. It also runs fresh drills, and short scenarios on small clusters, which find most bugs sooner. These never
+// change what the seed's own scenario is, nor the rates that are compared with the baseline.
 
 const (
 	drillsPerSeed  = 4 // and a failover drill and a paired one
-	burstsPerSeed  = 4
-	densePerSeed   = 2
-	referenceEvery = 8 // of the extra scenarios
+	shortPerSeed   = 9
+	referenceEvery = 8 // of the short scenarios
 
-	// Within a few minutes, the extras have met nearly all that they can. The remaining causes need large clusters or old
-	// clients, which only the seeds' own scenarios have. So a shard then gives extras to only some of its seeds.
-	seedsWithExtras, laterExtrasEvery = 1500, 10
+	// Within a few minutes, the drills have met nearly all that they can. So a shard then gives them to fewer seeds.
+	seedsWithDrills, laterDrillsEvery = 1500, 10
 )
 
 // hasExtras reports whether the campaign runs them.
 func (c *Config) hasExtras() bool {
-	return c.extras && c.hasBusySeeds() && len(c.withExtras()) > 0 && c.guardsRelease() && c.hasDefaultGenerator()
+	return c.extras && c.isOpenSearch() && len(c.withExtras()) > 0 && c.guardsRelease() && c.hasDefaultGenerator()
 }
 
 // withExtras returns the algorithms of the campaign that run the extras: its release and ziti-fixed.
@@ -58,21 +56,49 @@ type failedDrill struct {
 	IsFixed bool     `json:"fixed,omitempty"` // it has run ziti-fixed, and not the release
 }
 
-// runExtras adds the extras of a seed with an algorithm to its result.
-func (c *Config) runExtras(r *seedResult, a model.Algorithm) error {
+// shortScenarios returns the short scenarios of a seed.
+func shortScenarios(seed sim.Seed) (all []*plan.Plan) {
+	rng := seed.Stream("short")
+	for range shortPerSeed {
+		config := generate.Config{Controllers: 4, Routers: 3, Services: 10, SDKs: true, OneRelease: true}
+		all = append(all, withOldClients(generate.Plan(sim.Seed(rng.Next()>>1), config)))
+	}
+	return all
+}
+
+// runExtras adds the extras of a seed to its result.
+func (c *Config) runExtras(r *seedResult) error {
+	short := shortScenarios(r.seed)
+	for _, a := range c.withExtras() {
+		if err := c.runDrills(r, a); err != nil {
+			return err
+		}
+		for i, p := range short {
+			// Not all are past the common bugs, since the fix of S03 hides the bugs that follow an operator's delete.
+			with := a
+			if i%3 == 2 && a.Name != model.Fixed().Name {
+				with = pastCommonBugs(a)
+			}
+			if err := c.runShort(r, with, p); err != nil {
+				return err
+			}
+		}
+	}
+	return nil
+}
+
+func (c *Config) runDrills(r *seedResult, a model.Algorithm) error {
 	rng := r.seed.Stream("extras")
-	isLate := uint64(r.seed-c.First)/uint64(max(1, c.Shards)) >= seedsWithExtras
-	if isLate && !rng.Chance(1, laterExtrasEvery) {
+	isLate := uint64(r.seed-c.First)/uint64(max(1, c.Shards)) >= seedsWithDrills
+	if isLate && !rng.Chance(1, laterDrillsEvery) {
 		return nil
 	}
 	drills := make([]sim.Seed, drillsPerSeed)
 	for i := range drills {
 		drills[i] = drill.Fresh(&rng)
 	}
-	drills = append(drills, drill.FreshFailover(new(r.seed.Stream("failover"))))
-	if c.hasHostsSeeds() {
-		drills = append(drills, drill.FreshPaired(new(r.seed.Stream("paired"))))
-	}
+	drills = append(drills, drill.FreshFailover(new(r.seed.Stream("failover"))),
+		drill.FreshPaired(new(r.seed.Stream("paired"))))
 	isFixed := a.Name == model.Fixed().Name
 	for _, seed := range drills {
 		d := drill.FromSeed(seed)
@@ -85,29 +111,10 @@ func (c *Config) runExtras(r *seedResult, a model.Algorithm) error {
 			r.failedDrills = append(r.failedDrills, failedDrill{d.Seed, failure.Name, isFixed})
 		}
 	}
-	nextSeed := func() sim.Seed { return sim.Seed(rng.Next() >> 1) }
-	config := generate.Config{SDKs: true, OneRelease: true}
-	for range burstsPerSeed { // The fix of S03 would hide the bugs that follow an operator's delete, which bursts are for.
-		if err := c.runExtra(r, "burst", a, generate.Burst(nextSeed(), config)); err != nil {
-			return err
-		}
-	}
-	forDense := a
-	if !isFixed {
-		forDense = pastCommonBugs(a)
-	}
-	for range densePerSeed {
-		if err := c.runExtra(r, "dense", forDense, generate.Dense(nextSeed(), config)); err != nil {
-			return err
-		}
-	}
-	if !c.hasHostsSeeds() {
-		return nil
-	}
-	return c.runExtra(r, "hosts", a, generate.Hosts(nextSeed(), config))
+	return nil
 }
 
-func (c *Config) runExtra(r *seedResult, kind string, a model.Algorithm, p *plan.Plan) error {
+func (c *Config) runShort(r *seedResult, a model.Algorithm, p *plan.Plan) error {
 	reference, ok := c.algorithm("reference")
 	if ok && p.Seed%referenceEvery == 0 && !c.skips(reference, p) && a.Name != model.Fixed().Name {
 		a = reference
@@ -130,7 +137,7 @@ func (c *Config) runExtra(r *seedResult, kind string, a model.Algorithm, p *plan
 			}
 		}
 	}
-	r.addExtra(kind, run)
+	r.addExtra("short", run)
 	return nil
 }
 

@@ -33,8 +33,8 @@ func TestExtrasLeaveTheScenariosOfTheSeedsAlone(t *testing.T) {
 	c.For = 0
 	counted := run(t, c)
 	check.Equal(t, "fresh drills", timed.Drills, seeds*(drillsPerSeed+2))
-	if timed.Extras < seeds*(burstsPerSeed+densePerSeed+1) {
-		t.Errorf("%d extra scenarios, want at least %d", timed.Extras, seeds*(burstsPerSeed+densePerSeed+1))
+	if timed.Extras < seeds*shortPerSeed {
+		t.Errorf("%d extra scenarios, want at least %d", timed.Extras, seeds*shortPerSeed)
 	}
 	check.Equal(t, "extras without a limit of time", counted.Drills+counted.Extras, 0)
 	check.Equal(t, "events of the seeds' own scenarios", timed.Events, counted.Events)
@@ -64,22 +64,22 @@ func TestFreshDrillThatFailsIsSavedWithoutABaseline(t *testing.T) {
 	}
 }
 
-func TestLaterSeedsOfAShardHaveFewerExtras(t *testing.T) {
+func TestLaterSeedsOfAShardHaveFewerDrills(t *testing.T) {
 	c := timedConfig(t, 0)
 	c.Shards = 4
-	c.runPlan = func(*plan.Plan, play.Options) (*play.Outcome, error) { return nil, errors.New("an extra has begun") }
+	c.runPlan = func(*plan.Plan, play.Options) (*play.Outcome, error) { return nil, errors.New("a drill has begun") }
 	const seeds = 400
 	count := func(from sim.Seed) (n int) {
 		for seed := range sim.Seed(seeds) {
-			if c.runExtras(&seedResult{seed: from + seed}, model.Newest()) != nil {
+			if c.runDrills(&seedResult{seed: from + seed}, model.Newest()) != nil {
 				n++
 			}
 		}
 		return n
 	}
-	late := c.First + 4*seedsWithExtras
-	check.Equal(t, "early seeds with extras", count(late-seeds), seeds)
-	if n, want := count(late), seeds/laterExtrasEvery; n < want/2 || n > 2*want {
-		t.Errorf("%d later seeds have extras, want about %d", n, want)
+	late := c.First + 4*seedsWithDrills
+	check.Equal(t, "early seeds with drills", count(late-seeds), seeds)
+	if n, want := count(late), seeds/laterDrillsEvery; n < want/2 || n > 2*want {
+		t.Errorf("%d later seeds have drills, want about %d", n, want)
 	}
 }

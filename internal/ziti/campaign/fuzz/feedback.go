@@ -77,6 +77,6 @@ func endsEpoch(n uint64) bool { return n%harness.Epoch == harness.Epoch-1 }
 
 // isDerived reports whether the scenario of a seed may depend on earlier seeds. The first two epochs have no pool.
 func (c *Config) isDerived(seed sim.Seed) bool {
-	strategy, _ := strategyOf(c.mix(), seed)
+	strategy, _ := c.strategyOf(seed)
 	return strategy == "coverage" && uint64(seed-c.First)/uint64(max(c.Shards, 1)) >= 2*harness.Epoch
 }

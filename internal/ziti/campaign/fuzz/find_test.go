@@ -1,99 +1,156 @@
 package fuzz
 
 import (
-	"context"
+	"flag"
+	"iter"
+	"path"
+	"runtime/debug"
 	"slices"
+	"strings"
 	"testing"
 	"time"
 
 	"gyre/model"
 	"gyre/scenarios"
 	"gyre/scenarios/plan"
+	"gyre/scenarios/play"
 	"gyre/sim"
 )
 
-// patience is the maximum CPU time of a campaign in BenchmarkFind.
-const patience = 15 * time.Second
+// .ci/find-bugs copies this file into an earlier revision, so it may use only what that has too.
 
-// BenchmarkFind measures how long a campaign takes, on one core, to find a bug that another algorithm does not have,
-// and to shrink the plan. It runs two kinds of campaign: one with the default settings, without the built-in scenario
-// of the bug (drawn), and one with variations of that scenario (told).
-//
-// go test ./internal/ziti/campaign/fuzz -run - -bench Find -benchtime 3x -timeout 0
-//
-// It reports medians over the campaigns, which have different seeds. Times are CPU times, so other load on the machine
-// does not matter. Drawn campaigns find 20 of 36 bugs in two of three attempts. Told ones find all, in 0.8 s at the
-// median and 7.8 s at most, and shrink them to six lines or fewer.
-func BenchmarkFind(b *testing.B) {
-	for _, q := range targets(b) {
-		c := Config{Algorithms: []model.Algorithm{q.hunted}, Holds: q.without, Workers: 1}
-		told, drawn := c, c
-		drawn.excluded = q.story
-		file, ok := scenarios.Load(q.story)
-		if !ok {
-			b.Fatal(q.story)
-		}
-		var err error
-		if told.Scenario, err = plan.Parse(file.Name, file.Text); err != nil {
-			b.Fatal(err)
-		}
-		b.Run("drawn/"+q.name, func(b *testing.B) { finds(b, drawn, q.property) })
-		b.Run("told/"+q.name, func(b *testing.B) { finds(b, told, q.property) })
-	}
+var (
+	patience  = flag.Duration("gyre.patience", 30*time.Second, "the most CPU time that BenchmarkFind spends on a bug")
+	firstSeed = flag.Uint64("gyre.first", 1, "the seed with which BenchmarkFind begins")
+)
+
+// A target is a real bug: an algorithm that has it, and one that differs only in its switch.
+type target struct {
+	name          string
+	with, without model.Algorithm
+	hasOtherBugs  bool     // so a difference may be chance
+	properties    []string // if not nil, only these count
 }
 
-// finds runs campaigns that look for a violation of the property.
-func finds(b *testing.B, c Config, property string) {
-	var cpu, plays, size []float64
-	missed := 0
-	for i := 0; b.Loop(); i++ {
-		c.First = sim.Seed(1 + 1_000_000*i)
-		start := cpuTime()
-		r, f := find(b, c, property, start)
-		cpu = append(cpu, (cpuTime() - start).Seconds())
-		plays = append(plays, float64(r.Plays))
-		if f == nil {
-			missed++
+// shownBy returns the properties that p violates with the bug, and not without it.
+func (q target) shownBy(tb testing.TB, c *Config, p *plan.Plan) []string {
+	violated := func(a model.Algorithm) []string {
+		o, err := c.runPlan(p, play.Options{Algorithm: a, Lean: true, Hush: true, NoDigest: true})
+		if err != nil {
+			tb.Fatal(err)
+		}
+		return o.Violated()
+	}
+	if p.Plays(q.with) != nil {
+		return nil
+	}
+	shown := slices.DeleteFunc(violated(q.with), func(property string) bool {
+		return q.properties != nil && !slices.Contains(q.properties, property)
+	})
+	if len(shown) == 0 {
+		return nil
+	}
+	anyway := violated(q.without)
+	return slices.DeleteFunc(shown, func(property string) bool { return slices.Contains(anyway, property) })
+}
+
+// targets returns the bugs that have a switch, open or fixed, and that violate a property in their own scenarios. Each
+// is the only bug of ziti-2.1.0 if it shows there, and otherwise one more in the release that its row names.
+func targets(tb testing.TB) (all []target) {
+	must := func(a model.Algorithm, err error) model.Algorithm {
+		if err != nil {
+			tb.Fatal(err)
+		}
+		return a
+	}
+	c, release := &Config{runPlan: play.Run}, must(plan.Algorithm("ziti-2.1.0"))
+	add := func(texts []string, candidates ...target) {
+		for _, q := range candidates {
+			var shown []string
+			for _, text := range texts {
+				p, err := plan.Parse(q.name, text)
+				if err != nil {
+					tb.Fatal(err)
+				}
+				shown = append(shown, q.shownBy(tb, c, p)...)
+			}
+			if len(shown) > 0 {
+				if q.hasOtherBugs {
+					q.properties = shown
+				}
+				all = append(all, q)
+				return
+			}
+		}
+	}
+	var fixes model.Switches
+	for _, row := range model.SwitchTable(model.SuspectFix) {
+		fixes = fixes.With(row.Switch)
+	}
+	corrected := must(release.Variant(fixes))
+	for _, b := range model.Catalogue() {
+		file, ok := scenarios.Load(b.Scenario)
+		if len(b.Releases) == 0 || b.Cure || !ok {
 			continue
 		}
-		size = append(size, float64(len(f.Plan.Steps)))
+		name := b.Bug.String()
+		candidates := []target{{name, must(plan.Algorithm(b.ShownIn())), must(plan.Algorithm(b.HoldsIn())), true, nil}}
+		if with, err := corrected.Variant(b.With.With(b.Bug)); err == nil {
+			candidates = slices.Insert(candidates, 0, target{name, with, must(corrected.Variant(b.With)), false, nil})
+		}
+		add([]string{file.Text}, candidates...)
 	}
-	b.ReportMetric(0, "ns/op") // the wall time depends on other load
-	b.ReportMetric(medianOf(cpu), "cpu-s")
-	b.ReportMetric(medianOf(plays), "plans")
-	b.ReportMetric(medianOf(size), "directives")
-	b.ReportMetric(float64(missed), "missed")
+	for _, row := range model.SwitchTable(model.SuspectFix) {
+		add(scenariosOf(row.Name),
+			target{row.Name, must(release.Variant(fixes.Without(row.Switch))), corrected, false, nil},
+			target{row.Name, release, must(release.Variant(model.SwitchesOf(row.Switch))), true, nil})
+	}
+	return all
 }
 
-// find runs a campaign until it has found a violation of the property and shrunk its plan, or until patience is used
-// up.
-func find(tb testing.TB, c Config, property string, start time.Duration) (*Result, *Finding) {
-	ctx, cancel := context.WithCancel(context.Background())
-	defer cancel()
-	var found *Finding
-	c.Found = func(f *Finding) {
-		if f.Bucket.Property == property && found == nil {
-			found = f
-			cancel()
+// scenariosOf returns the texts of the scenarios of an open bug.
+func scenariosOf(bug string) (texts []string) {
+	for _, file := range scenarios.PathsIn("scenarios/suspects") {
+		if text, ok := scenarios.AtPath(file); ok && strings.HasPrefix(path.Base(file), bug) {
+			texts = append(texts, text)
 		}
 	}
-	c.Progress = func(*Result) {
-		if cpuTime()-start > patience {
-			cancel()
-		}
-	}
-	r, err := Run(ctx, c)
-	if err != nil {
-		tb.Fatal(err)
-	}
-	return r, found
+	return texts
 }
 
-// medianOf returns the median, or 0 for an empty list.
-func medianOf(all []float64) float64 {
-	if len(all) == 0 {
-		return 0
+// BenchmarkFind reports the CPU time until a generated scenario shows a bug, as the mean over five such scenarios, or
+// over those that come within -gyre.patience. Bugs whose number is a multiple of three are held out: the generator is
+// not tuned on them.
+func BenchmarkFind(b *testing.B) {
+	defer debug.SetGCPercent(debug.SetGCPercent(400)) // as the command has it
+	for _, q := range targets(b) {
+		set := "tuning"
+		if digits := q.name[1:]; (digits[0]-'0'+digits[1]-'0')%3 == 0 {
+			set = "held-out"
+		}
+		b.Run(set+"/"+q.name, func(b *testing.B) {
+			c := &Config{Algorithms: []model.Algorithm{model.Newest()}, First: sim.Seed(*firstSeed)}
+			if err := c.validate(); err != nil {
+				b.Fatal(err)
+			}
+			found, spent := q.search(b, c, c.generatedScenarios())
+			b.ReportMetric(0, "ns/op") // The wall time depends on other load.
+			b.ReportMetric(spent.Seconds()/float64(max(1, found)), "cpu-s")
+			b.ReportMetric(float64(found), "found")
+		})
 	}
-	slices.Sort(all)
-	return all[len(all)/2]
+}
+
+func (q target) search(tb testing.TB, c *Config, order iter.Seq[*plan.Plan]) (found int, spent time.Duration) {
+	const enough = 5
+	start := cpuTime()
+	for p := range order {
+		if len(q.shownBy(tb, c, p)) > 0 {
+			found++
+		}
+		if spent = cpuTime() - start; found == enough || spent > *patience {
+			break
+		}
+	}
+	return found, spent
 }

@@ -30,11 +30,10 @@ func fixedConfig(t testing.TB) *Config {
 }
 
 // isUpgrade reports whether the scenario of a seed is an upgrade. To save time, it leaves out the sweeps, which have to
-// run their scenarios to draw them, and asks the generator's own random stream before it generates anything.
+// run their scenarios to draw them.
 func isUpgrade(c *Config, seed sim.Seed) bool {
-	strategy, _ := strategyOf(c.mix(), seed)
-	mayBe := strategy == "stories" || strategy != "sweep" && new(seed.Stream("upgrade")).Chance(1, 24)
-	return mayBe && slices.Contains(c.kindsOf(c.planFor(seed, nil)), kindUpgrade)
+	strategy, _ := c.strategyOf(seed)
+	return strategy != "sweep" && slices.Contains(c.kindsOf(c.planFor(seed, nil)), kindUpgrade)
 }
 
 // searchUpgrades runs ziti-fixed in the first count upgrades that a campaign generates from a seed on. It returns how

@@ -8,7 +8,6 @@ import (
 	"gyre/internal/campaign"
 	"gyre/internal/ziti/campaign/attribution"
 	"gyre/internal/ziti/campaign/corpus"
-	"gyre/sim"
 )
 
 // ReadHistory merges the journals (progress logs) of all shards of the campaign in a corpus directory into one history,
@@ -19,13 +18,13 @@ func ReadHistory(dir string) (*campaign.History, error) {
 		return nil, err
 	}
 	var all []seedRecord
-	strategy := ""
+	var h header
 	for _, path := range paths {
 		j, err := ReadJournal(path)
 		if err != nil {
 			return nil, err
 		}
-		strategy = mixOf(j.header.Strategy, j.header.Busy, j.header.Hosts)
+		h = j.header
 		j.dropCompanions()
 		all = append(all, j.seeds...)
 	}
@@ -33,7 +32,7 @@ func ReadHistory(dir string) (*campaign.History, error) {
 	if len(all) == 0 {
 		return nil, nil
 	}
-	return buildHistory(strategy, all), nil
+	return buildHistory(&h, all), nil
 }
 
 // dropCompanions removes the violations for which the recording of another finding stands.
@@ -53,14 +52,14 @@ func (j *Journal) dropCompanions() {
 // buildHistory summarizes a campaign's journal records, given in seed order, for its report: how coverage (the
 // number of state transitions reached) grew, which seed first hit each cause, and how many
 // seeds, new transitions and findings each generation strategy contributed.
-func buildHistory(strategy string, seeds []seedRecord) *campaign.History {
+func buildHistory(head *header, seeds []seedRecord) *campaign.History {
 	h := &campaign.History{}
 	for _, nameAndText := range Strategies()[1:] { // the first, portfolio, only delegates to the others
 		h.Strategies = append(h.Strategies, campaign.StrategyShare{Name: nameAndText[0]})
 	}
 	reached, indexByCause := map[int]bool{}, map[string]int{}
 	for n, record := range seeds {
-		name, _ := strategyOf(strategy, record.Seed)
+		name, _ := strategyOf(head.Strategy, head.Busy, head.Hosts, record.Seed)
 		share := shareOfStrategy(h, name)
 		share.Seeds++
 		// A transition was new to its own shard of the campaign, but another shard may have reached it earlier.
@@ -102,23 +101,4 @@ func shareOfStrategy(h *campaign.History, name string) *campaign.StrategyShare {
 		h.Strategies = append(h.Strategies, campaign.StrategyShare{Name: name})
 	}
 	return &h.Strategies[i]
-}
-
-// strategyOf returns the strategy that generates the scenario of a seed, and the random stream for that strategy's
-// further choices.
-func strategyOf(strategy string, seed sim.Seed) (string, sim.Stream) {
-	s := seed.Stream("strategy")
-	if strategy != "portfolio" && strategy != portfolioBeforeHosts && strategy != portfolioBeforeBusy {
-		return strategy, s
-	}
-	chosen := portfolio[s.Below(uint64(len(portfolio)))]
-	// Later strategies take their seeds from those that mutate, because baselines have recorded the runs of the others.
-	mutates := chosen == "coverage" || chosen == "stories"
-	switch busy, hosts := seed.Stream("busy"), seed.Stream("share of hosts"); {
-	case mutates && strategy != portfolioBeforeBusy && busy.Chance(1, 3):
-		return "busy", s
-	case mutates && strategy == "portfolio" && hosts.Chance(1, 2):
-		return "hosts", s
-	}
-	return chosen, s
 }

@@ -63,7 +63,6 @@ type header struct {
 	Busy       bool     `json:"busy,omitempty"`     // the portfolio includes that strategy
 	Hosts      bool     `json:"hosts,omitempty"`    // and that one
 	Extras     bool     `json:"extras,omitempty"`   // see Config.hasExtras
-	Small      bool     `json:"small,omitempty"`    // it has the exhaustive search
 	Scenario   string   `json:"scenario,omitempty"` // its name
 	Text       string   `json:"text,omitempty"`     // of the scenario; journals before version 3 have none
 	Without    []string `json:"without,omitempty"`
@@ -135,7 +134,7 @@ func (c *Config) header() header {
 	h := header{
 		Flags: c.Flags, Holds: c.Holds.Name, First: c.First, Shard: c.Shard, Shards: c.Shards, Strategy: c.Strategy,
 		Without: c.Generate.Without, FaultFree: c.Generate.FaultFree, Set: c.Set, Events: c.Events, Build: c.build,
-		Busy: c.hasBusySeeds(), Hosts: c.hasHostsSeeds(), Extras: c.hasExtras(), Small: c.smallAlgorithms() != nil,
+		Busy: c.isOpenSearch(), Hosts: c.isOpenSearch(), Extras: c.hasExtras(),
 	}
 	for _, a := range c.Algorithms {
 		h.Algorithms, h.Versions = append(h.Algorithms, a.Name), append(h.Versions, a.Version)
@@ -159,8 +158,8 @@ func (h header) equivalent(other header) bool {
 	other.Flags, other.Build, other.Had = nil, "", nil
 	// Algorithms and Set say what the versions stand for, and older journals have only those.
 	h.Versions = other.Versions
-	// A resumed campaign takes its portfolio from the journal.
-	h.Busy, h.Hosts, h.Extras, h.Small = other.Busy, other.Hosts, other.Extras, other.Small
+	// A resumed campaign continues with the present portfolio, and takes from the journal whether it has extras.
+	h.Busy, h.Hosts, h.Extras = other.Busy, other.Hosts, other.Extras
 	a, errA := json.Marshal(h)
 	b, errB := json.Marshal(other)
 	return errA == nil && errB == nil && bytes.Equal(a, b)

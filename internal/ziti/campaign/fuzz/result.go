@@ -41,7 +41,7 @@ type Result struct {
 	Spins   uint64 // seeds that violate no-spin, whether or not that was known
 
 	Small     small.Coverage // of the exhaustive search, besides Plays
-	Extras    uint64         // bursts and dense scenarios, besides Plays
+	Extras    uint64         // runs of short scenarios, besides Plays
 	Drills    uint64         // fresh ones, besides Plays
 	Porcupine uint64         // runs in which porcupine has confirmed that linearizable holds
 	// Unresolved counts the runs that pass with harm whose excuse the experiments could not test.

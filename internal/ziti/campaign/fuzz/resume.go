@@ -74,8 +74,7 @@ func (s *subject) ReadJournal(text []byte) (*campaign.Journal, error) {
 // restore implements campaign.Journal.Restore. A journal of an older format is rewritten.
 func (s *subject) restore(j *Journal, sameBuild bool) (keep int, more string) {
 	c := s.config
-	c.predatesBusy, c.predatesHosts, c.extras = !j.header.Busy, !j.header.Hosts, j.header.Extras
-	c.predatesSmall = !j.header.Small
+	c.extras = j.header.Extras
 	if !sameBuild {
 		j.build = buildRecord{ID: c.build, From: j.Seeds}
 		more = journal.Lines(buildLine{&j.build})

@@ -81,12 +81,8 @@ func (c *Config) runSeed(seed sim.Seed, mutationPool pool) (seedResult, error) {
 	if err := c.runSmall(&result); err != nil || !c.hasExtras() {
 		return result, err
 	}
-	for _, a := range c.withExtras() {
-		if err := c.runExtras(&result, a); err != nil {
-			return result, err
-		}
-	}
-	return result, nil
+	err := c.runExtras(&result)
+	return result, err
 }
 
 // record sums up the runs of a seed for the journal, apart from their coverage.

@@ -42,7 +42,7 @@ func compareCampaign(ctx context.Context, c Config, shards []*Journal) ([]*basel
 	for _, j := range shards {
 		for i := range j.seeds {
 			// The scenarios of this strategy depend on earlier runs, and belong to no group.
-			if strategy, _ := strategyOf(c.Strategy, j.seeds[i].Seed); strategy != "coverage" {
+			if strategy, _ := c.strategyOf(j.seeds[i].Seed); strategy != "coverage" {
 				s.observe(&j.seeds[i], c.planFor(j.seeds[i].Seed, pool{}))
 			}
 		}
@@ -81,7 +81,6 @@ func (h header) isShardOf(other header) bool {
 
 // adopt makes c generate the scenarios of the campaign with the given header, for all its shards.
 func (c *Config) adopt(h header) (err error) {
-	c.predatesBusy, c.predatesHosts = !h.Busy, !h.Hosts
 	c.First, c.Strategy, c.Events, c.NoJournal = h.First, h.Strategy, h.Events, true
 	for _, name := range h.Algorithms {
 		a, err := plan.Algorithm(name)

@@ -1,8 +1,6 @@
 package fuzz
 
 import (
-	"slices"
-
 	"gyre/internal/ziti/campaign/small"
 	"gyre/model"
 	"gyre/scenarios/plan"
@@ -10,19 +8,18 @@ import (
 )
 
 // The seeds of a campaign divide the scenarios of package small among them, so shards and workers need not agree on
-// anything else. The first seeds take few, because drills and bursts find most mistakes sooner. Once the pairs are
-// done, the rest of the search gets most of the time again.
-const earlySeeds, earlyPairsPerSeed, pairsPerSeed, triplesPerSeed = 50, 8, 50, 8
+// anything else. In the portfolio the first seeds take none, because drawn scenarios find most bugs sooner. Once the
+// pairs are done, the rest of the search gets most of the time again.
+const seedsBeforePairs, pairsPerSeed, triplesPerSeed = 1000, 50, 8
 
-// shareOf returns which scenarios of the exhaustive search the n-th seed of a campaign runs.
+// shareOf returns which scenarios of the exhaustive search the n-th of its seeds runs.
 func shareOf(n, pairs, triples int) (from, to int) {
-	const early = earlySeeds * earlyPairsPerSeed
-	seedsOfPairs := earlySeeds + (pairs-early+pairsPerSeed-1)/pairsPerSeed
+	seedsOfPairs := (pairs + pairsPerSeed - 1) / pairsPerSeed
 	before := func(n int) int {
 		if n >= seedsOfPairs {
 			return pairs + min(triples, (n-seedsOfPairs)*triplesPerSeed)
 		}
-		return min(n, earlySeeds)*earlyPairsPerSeed + max(0, n-earlySeeds)*pairsPerSeed
+		return n * pairsPerSeed
 	}
 	return before(n), before(n + 1)
 }
@@ -30,24 +27,25 @@ func shareOf(n, pairs, triples int) (from, to int) {
 // kindSmall is Violation.Extra for the scenarios of the exhaustive search.
 const kindSmall = "small"
 
-// smallAlgorithms returns the algorithms that run the exhaustive search, if the campaign has one.
-func (c *Config) smallAlgorithms() []model.Algorithm {
-	switch {
+// exhaustiveShare returns the algorithms that run the exhaustive search, and which of its scenarios a seed has.
+func (c *Config) exhaustiveShare(seed sim.Seed) (algorithms []model.Algorithm, from, to int) {
+	switch n := int(seed - c.First); {
 	case c.Strategy == "small":
-		return c.Algorithms
-	case c.hasExtras() && !c.predatesSmall:
-		return c.withExtras()
+		algorithms = c.Algorithms
+		from, to = shareOf(n, small.Pairs(), small.Triples())
+	case c.hasExtras() && n >= seedsBeforePairs:
+		algorithms = c.withExtras()
+		from, to = shareOf(n-seedsBeforePairs, small.Pairs(), small.Triples())
 	}
-	return nil
+	return algorithms, from, to
 }
 
 // runSmall adds the share of a seed in the exhaustive search to its result.
 func (c *Config) runSmall(r *seedResult) error {
-	algorithms := c.smallAlgorithms()
+	algorithms, from, to := c.exhaustiveShare(r.seed)
 	if algorithms == nil {
 		return nil
 	}
-	from, to := shareOf(int(r.seed-c.First), small.Pairs(), small.Triples())
 	if from < small.Pairs() {
 		r.small.Pairs = to - from
 	} else {
@@ -102,16 +100,4 @@ func (c *Config) runInEach(r *seedResult, algorithms []model.Algorithm, p *plan.
 		r.small.Runs++
 	}
 	return nil
-}
-
-// drawSupported returns the first of a seed's drawn scenarios that the campaign's algorithms support. The
-// portfolio has none of them, because the checks still flag a few wrongly (see docs/measurements.md).
-func (c *Config) drawSupported(seed sim.Seed) *plan.Plan {
-	rng := seed.Stream("supported")
-	for p := small.Draw(seed); ; p = small.Draw(sim.Seed(rng.Next() >> 1)) {
-		isRun := func(a model.Algorithm) bool { return p.Plays(a) == nil }
-		if c.supports(p) && slices.ContainsFunc(c.Algorithms, isRun) {
-			return p
-		}
-	}
 }

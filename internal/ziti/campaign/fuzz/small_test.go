@@ -33,7 +33,7 @@ func TestExhaustiveSearchDependsOnNeitherWorkersNorShards(t *testing.T) {
 	longtest.BeforeMerge(t, "it runs several campaigns")
 	c := smallSearch(t, 6)
 	whole := run(t, c)
-	check.Equal(t, "pairs", whole.Small.Pairs, 6*earlyPairsPerSeed)
+	check.Equal(t, "pairs", whole.Small.Pairs, 6*pairsPerSeed)
 	c.Workers = 1
 	check.Equal(t, "the result with one worker", digest(run(t, c)), digest(whole))
 	var journals []string
@@ -47,7 +47,7 @@ func TestExhaustiveSearchDependsOnNeitherWorkersNorShards(t *testing.T) {
 
 func TestExhaustiveSearchReportsABugThatHasNoName(t *testing.T) {
 	longtest.BeforeMerge(t, "it runs a campaign")
-	c := smallSearch(t, 20)
+	c := smallSearch(t, 4)
 	c.runPlan = plantest.WithHiddenBugs(model.BugsOf(model.B13))
 	for _, f := range run(t, c).Findings {
 		if f.Extra == kindSmall {

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"sync"
 
 	"gyre/internal/ziti/campaign/baseline"
 	"gyre/internal/ziti/campaign/drill"
@@ -37,44 +38,34 @@ const priorityDepth = 3
 
 // portfolio lists the strategies that the portfolio strategy chooses from, weighted by repetition. Sweep has the
 // lowest weight because it runs each scenario twice.
-//
-// Each strategy has found something that no other has. In a thousand scenarios on ziti-2.1.0 they found 29 kinds
-// of failure together, and 13 to 18 each. Of the known bugs, uniform finds the common ones as fast as any. Only
-// stories finds B07, B08, B12, B22, B24 and B48. It misses B16 and B25, which need a mix of faults that only
-// generated scenarios have; priority finds B16 most reliably. No strategy found thirteen of the bugs in five
-// campaigns; two of those need directives that are never generated (clone and tunneler-off). Coverage learns from
-// 64 scenarios at a time, so in a short campaign it equals uniform. TestAblation with -gyre.ablation 20 measures
-// this.
 var portfolio = []string{
 	"uniform", "uniform", "coverage", "coverage", "priority", "priority", "stories", "stories", "sweep",
 }
 
-// A campaign that began with an earlier portfolio keeps it.
-const (
-	portfolioBeforeBusy  = "portfolio without busy and hosts"
-	portfolioBeforeHosts = "portfolio without hosts"
-)
-
-// mix returns the name that strategyOf takes for the campaign.
-func (c *Config) mix() string { return mixOf(c.Strategy, c.hasBusySeeds(), c.hasHostsSeeds()) }
-
-func mixOf(strategy string, hasBusySeeds, hasHostsSeeds bool) string {
-	switch {
-	case strategy != "portfolio" || hasHostsSeeds:
-		return strategy
-	case hasBusySeeds:
-		return portfolioBeforeHosts
+// strategyOf returns the strategy that generates the scenario of a seed, and the random stream for that strategy's
+// further choices. A portfolio may include busy and hosts, which take their seeds from the strategies that mutate.
+func strategyOf(strategy string, hasBusy, hasHosts bool, seed sim.Seed) (string, sim.Stream) {
+	s := seed.Stream("strategy")
+	if strategy != "portfolio" {
+		return strategy, s
 	}
-	return portfolioBeforeBusy
+	chosen := portfolio[s.Below(uint64(len(portfolio)))]
+	mutates := chosen == "coverage" || chosen == "stories"
+	switch busy, hosts := seed.Stream("busy"), seed.Stream("share of hosts"); {
+	case mutates && hasBusy && busy.Chance(1, 3):
+		return "busy", s
+	case mutates && hasHosts && hosts.Chance(1, 2):
+		return "hosts", s
+	}
+	return chosen, s
 }
 
-// hasHostsSeeds reports whether the campaign's portfolio includes the strategy hosts.
-func (c *Config) hasHostsSeeds() bool { return c.hasBusySeeds() && !c.predatesHosts }
-
-// hasBusySeeds reports whether the campaign's portfolio includes the strategy busy.
-func (c *Config) hasBusySeeds() bool {
-	return c.Strategy == "portfolio" && c.Scenario == nil && !c.predatesBusy
+func (c *Config) strategyOf(seed sim.Seed) (string, sim.Stream) {
+	return strategyOf(c.Strategy, c.isOpenSearch(), c.isOpenSearch(), seed)
 }
+
+// isOpenSearch reports whether the campaign is bound neither to one strategy nor to one scenario.
+func (c *Config) isOpenSearch() bool { return c.Strategy == "portfolio" && c.Scenario == nil }
 
 // planFor returns the scenario of a seed. It depends only on the configuration, the seed and the pool.
 func (c *Config) planFor(seed sim.Seed, p pool) *plan.Plan {
@@ -107,12 +98,10 @@ func (c *Config) applySettings(p *plan.Plan) *plan.Plan {
 //   - "sweep" injects a single fault.
 //   - "coverage" mutates a scenario from mutationPool, which has those that reached new coverage, unless it is empty.
 //   - The user's scenario, if there is one, is mutated or gets another seed.
-//   - "small" draws a scenario from the table of verbs.
-//   - "hosts" aims faults and changes at the hosts of one service.
 //   - "stories" mutates a built-in scenario.
-//   - Otherwise a scenario is generated from scratch.
+//   - Otherwise a scenario is generated from scratch. "busy", "hosts" and "priority" are settings of the generator.
 func (c *Config) generatePlan(seed sim.Seed, mutationPool pool) *plan.Plan {
-	strategy, rng := strategyOf(c.mix(), seed)
+	strategy, rng := c.strategyOf(seed)
 	// In a mix of strategies, the injection sites of the user's scenario are not collected, so it is mutated instead.
 	canSweep := c.Scenario == nil || len(c.sites) > 0
 	if strategy == "sweep" && canSweep {
@@ -120,6 +109,7 @@ func (c *Config) generatePlan(seed sim.Seed, mutationPool pool) *plan.Plan {
 	}
 	genConfig := c.generatorConfig()
 	genConfig.Busy = genConfig.Busy || strategy == "busy"
+	genConfig.Shared = genConfig.Shared || strategy == "hosts"
 	if strategy == "priority" {
 		// Depth turns on scheduling by random priorities.
 		genConfig.Depth = priorityDepth
@@ -136,11 +126,6 @@ func (c *Config) generatePlan(seed sim.Seed, mutationPool pool) *plan.Plan {
 			return reseed(c.Scenario, seed)
 		}
 		return generate.Mutate(c.Scenario, c.generated(seed, genConfig), seed, name)
-	case strategy == "small":
-		return c.drawSupported(seed)
-	case strategy == "hosts":
-		genConfig.SDKs = genConfig.SDKs && rng.Chance(3, 4) // The reference runs the others.
-		return generate.Hosts(seed, genConfig)
 	case strategy == "stories":
 		return generate.Mutate(c.baseScenario(&rng), c.generated(seed, genConfig), seed, name)
 	}
@@ -148,14 +133,44 @@ func (c *Config) generatePlan(seed sim.Seed, mutationPool pool) *plan.Plan {
 }
 
 // fromScratch generates a scenario. In a campaign that guards a release, an upgrade leads to that release, and so the
-// cluster starts with the one before.
+// cluster starts with the one before. In a few other scenarios, a router or the controllers keep that one, or programs
+// have old clients.
 func (c *Config) fromScratch(seed sim.Seed, config generate.Config) *plan.Plan {
-	p := c.generated(seed, config)
-	if hasDirective(p, "upgrade") && c.guardsRelease() {
+	p, rng := c.generated(seed, config), seed.Stream("old nodes")
+	switch {
+	case !c.guardsRelease() || config.OneRelease || config.FaultFree:
+	case hasDirective(p, "upgrade"):
 		return baseline.StartingWith(p, baseline.Before(c.release()))
+	case rng.Chance(1, 50):
+		nodes := []string{"rtr1", plan.GroupControllers}[rng.Below(2)]
+		p.Versions = []plan.Version{{Nodes: []string{nodes}, Release: baseline.Before(c.release()).Name}}
+		return generate.UntilVerdict(p)
+	default:
+		return withOldClients(p)
 	}
 	return p
 }
+
+// withOldClients gives one program in forty the first version of its client that has one of the known faults.
+func withOldClients(p *plan.Plan) *plan.Plan {
+	rng := p.Seed.Stream("old clients")
+	for i := range p.SDKs {
+		if rng.Chance(1, 40) {
+			p.SDKs[i].Client = oldClients()[rng.Below(uint64(len(oldClients())))]
+		}
+	}
+	return p
+}
+
+var oldClients = sync.OnceValue(func() (all []string) {
+	for _, fault := range model.ClientCatalogue() {
+		for _, in := range fault.In {
+			all = append(all, in.Client+"-"+strings.TrimPrefix(in.From, "v"))
+		}
+	}
+	slices.Sort(all)
+	return slices.Compact(all)
+})
 
 // generated returns the scenario of a seed, with upgrades that lead to the campaign's release.
 func (c *Config) generated(seed sim.Seed, config generate.Config) *plan.Plan {
@@ -175,11 +190,11 @@ func (c *Config) baseScenario(rng *sim.Stream) *plan.Plan {
 	return c.baseScenarios[rng.Below(uint64(len(c.baseScenarios)))]
 }
 
-// skips reports whether an algorithm leaves out p. The reference has no SDKs and no older releases, and must not keep
-// the newest release from running those. Beside older releases it skips nothing: such a campaign compares algorithms,
-// so all run the same scenarios.
+// skips reports whether an algorithm leaves out p. The reference has no SDKs, no twins and no older releases, and must
+// not keep the newest release from running those. Beside older releases it skips nothing: such a campaign compares
+// algorithms, so all run the same scenarios.
 func (c *Config) skips(a model.Algorithm, p *plan.Plan) bool {
-	return a.Release == model.Reference && p.Plays(a) != nil && c.guardsRelease()
+	return a.Release == model.Reference && (p.Plays(a) != nil || p.Twins != nil && c.Scenario == nil) && c.guardsRelease()
 }
 
 // algorithmsFor returns the algorithms that do not skip p.
@@ -287,15 +302,15 @@ func (c *Config) collectSites() error {
 	return nil
 }
 
-// loadBaseScenarios loads the built-in scenarios, including those of single bugs, for mutation. It skips the one that
-// c.excluded names, those that some algorithm of the campaign cannot run, and large ones, which run slowly.
+// loadBaseScenarios loads the built-in scenarios, including those of single bugs, for mutation. It skips those that
+// some algorithm of the campaign cannot run, and large ones, which run slowly.
 func (c *Config) loadBaseScenarios() error {
 	for _, f := range slices.Concat(scenarios.Builtin(), scenarios.BugStories()) {
 		p, err := plan.Parse(f.Name, f.Text)
 		if err != nil {
 			return err
 		}
-		if f.Name != c.excluded && c.supports(p) && !isLarge(p) {
+		if c.supports(p) && !isLarge(p) {
 			c.baseScenarios = append(c.baseScenarios, p)
 		}
 	}

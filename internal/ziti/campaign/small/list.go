@@ -1,36 +1,56 @@
+// Package small lists all scenarios of up to three steps on a few small clusters, for an exhaustive search.
 package small
 
 import (
 	"fmt"
+	"math"
 	"math/big"
+	"slices"
+	"strings"
 	"sync"
 
 	"gyre/internal/harness/enumerate"
-	"gyre/internal/zitibase/cluster"
+	"gyre/internal/zitibase/steps"
 	"gyre/model"
 	"gyre/scenarios/plan"
 	"gyre/scenarios/play"
 	"gyre/sim"
 )
 
+// A topology is the header of a scenario, and the nodes that its steps can hit. Nodes that are alike are named once.
+type topology struct {
+	steps.Targets
+	header string
+}
+
+// warmUp is when the first step comes. The cluster has a leader and its terminators by then.
+const warmUp = 20 * sim.Second
+
 // clusters returns the clusters of the exhaustive search: one for each way in which controllers can be run. Each has a
 // router that hosts a service itself, and a program that hosts another. A fault of all controllers at once needs only
 // one, so in the cluster of three the steps hit the leader or a follower.
 func clusters() []*topology {
-	with := func(c topology, client string, header ...string) *topology {
-		c.routers, c.programs = []string{"rtr1"}, []string{"sdk1"}
-		c.hosted = [][2]string{{"web", "rtr1"}, {"app", "sdk1"}}
-		c.header = append([]string{header[0], "service web on rtr1", "sdk app via rtr1 client=" + client}, header[1:]...)
-		return &c
+	with := func(t steps.Targets, nodes, client, more string) *topology {
+		t.Routers, t.Programs, t.NewService = []string{"rtr1"}, []string{"sdk1"}, "db"
+		t.Hosted = [][2]string{{"web", "rtr1"}, {"app", "sdk1"}}
+		return &topology{t, "cluster routers=1 " + nodes + "\nservice web on rtr1\nsdk app via rtr1 client=" + client + more}
 	}
 	alone := []string{"ctl1"}
 	return []*topology{
-		with(topology{controllers: alone}, "ziti-edge-tunnel", "cluster controllers=1 routers=1", "standalone"),
-		with(topology{controllers: alone, spares: []string{"ctl2"}}, "sdk-golang",
-			"cluster controllers=1 routers=1 spares=1"),
-		with(topology{controllers: []string{"ctl1", "ctl2"}}, "sdk-golang",
-			"cluster controllers=3 routers=1", "1s elect ctl1"),
+		with(steps.Targets{Controllers: alone}, "controllers=1", "ziti-edge-tunnel", "\nstandalone"),
+		with(steps.Targets{Controllers: alone, Spares: []string{"ctl2"}}, "controllers=1 spares=1", "sdk-golang", ""),
+		with(steps.Targets{Controllers: []string{"ctl1", "ctl2"}, Peers: []string{plan.GroupControllers}},
+			"controllers=3", "sdk-golang", "\n1s elect ctl1"),
 	}
+}
+
+// parse returns the scenario with the given lines of the timeline. Its settle phase suffices for the default settings.
+func (c *topology) parse(name string, seed sim.Seed, timeline ...string) (*plan.Plan, error) {
+	p, err := plan.Parse(name, c.header+"\n"+strings.Join(timeline, "\n")+"\nsettle 45m")
+	if err == nil {
+		p.Seed = seed
+	}
+	return p, err
 }
 
 // gaps returns the times from one step to the next: while a request that the first has caused is under way, and when
@@ -42,9 +62,9 @@ func gaps() []sim.Duration {
 
 // bounds describes the scenarios of the exhaustive search.
 func bounds() string {
-	t := standardTiming()
+	t := steps.StandardTiming()
 	return fmt.Sprintf("a standalone controller, one with a spare, or three; one router and one program; "+
-		"steps %v or %v apart; faults of %v", gaps()[0], gaps()[1], t.span)
+		"steps %v or %v apart; faults of %v", gaps()[0], gaps()[1], t.Span)
 }
 
 // A timeline is a scenario of the exhaustive search, before it is parsed.
@@ -56,9 +76,9 @@ type timeline struct {
 
 // byLength has the timelines of one, two and three steps.
 var byLength = sync.OnceValue(func() (lists [3]enumerate.List[timeline]) {
-	timing := standardTiming()
-	then := func(t timeline, s step) timeline {
-		t.lines = append(t.lines[:len(t.lines):len(t.lines)], fmt.Sprint(t.last, " ", s.fill(t.last, timing)))
+	timing := steps.StandardTiming()
+	then := func(t timeline, s steps.Step) timeline {
+		t.lines = append(slices.Clip(t.lines), s.At(t.last, timing))
 		return t
 	}
 	wait := func(t timeline, gap sim.Duration) timeline {
@@ -66,11 +86,11 @@ var byLength = sync.OnceValue(func() (lists [3]enumerate.List[timeline]) {
 		return t
 	}
 	for _, c := range clusters() {
-		steps, idle := c.distinctSteps()
+		active, idle := c.distinctSteps()
 		started := enumerate.Of(timeline{cluster: c, last: warmUp})
 		for i := range lists {
-			longer := enumerate.Product(started, enumerate.Of(steps...), then)
-			steps, idle = append(steps, idle...), nil
+			longer := enumerate.Product(started, enumerate.Of(active...), then)
+			active, idle = append(active, idle...), nil
 			lists[i], started = enumerate.Concat(lists[i], longer), enumerate.Product(longer, enumerate.Of(gaps()...), wait)
 		}
 	}
@@ -79,17 +99,20 @@ var byLength = sync.OnceValue(func() (lists [3]enumerate.List[timeline]) {
 
 // distinctSteps runs each step of the cluster alone, and returns one of each group whose runs are equal. Steps that do
 // nothing alone are returned apart, since only an earlier step can give them an effect.
-func (c *topology) distinctSteps() (active, idle []step) {
-	t, seen := standardTiming(), map[uint64]bool{}
-	var steps []step
-	for _, row := range cluster.Directives() {
+func (c *topology) distinctSteps() (active, idle []steps.Step) {
+	t, seen := steps.StandardTiming(), map[uint64]bool{}
+	var all []steps.Step
+	for _, row := range steps.Verbs() {
 		if row.Ends == "" { // Each fault ends by itself.
-			steps = append(steps, c.stepsOf(&row, false)...)
+			all = append(all, c.Steps(&row)...)
 		}
 	}
-	for _, s := range steps {
-		p, _ := c.parse("", 1, []string{fmt.Sprint(warmUp, " ", s.fill(warmUp, t))})
-		p.SettleAt, p.Settle = sim.Time(warmUp+t.span+sim.Second), sim.Second
+	for _, s := range all {
+		p, err := c.parse("", 1, s.At(warmUp, t))
+		if err != nil { // The parser knows which verbs a cluster cannot have.
+			continue
+		}
+		p.SettleAt, p.Settle = sim.Time(warmUp+t.Span+sim.Second), sim.Second
 		switch o, err := play.Run(p, play.Options{Algorithm: model.Fixed(), Lean: true, Hush: true}); {
 		case err != nil: // The search will report it.
 			active = append(active, s)
@@ -110,27 +133,36 @@ func Triples() int { return byLength()[2].Len }
 
 // Nth returns the n-th scenario of the exhaustive search that begins with a seed, or nil if there are not so many.
 // Shorter scenarios come first. Among those of one length the order is scrambled, so that a short search tries all
-// verbs, and the seed chooses where it begins, so that nights try different ones.
+// verbs, and the seed chooses where it begins.
 //
 // It also returns nil for a scenario that the parser refuses, although it takes each of its steps.
 func Nth(first sim.Seed, n int) *plan.Plan {
-	rng, rest := first.Stream("small"), n
+	rest := n
 	for _, list := range byLength() {
-		start := int(rng.Below(uint64(list.Len)))
 		if rest >= list.Len {
 			rest -= list.Len
 			continue
 		}
-		t := list.At((start + rest*stride(list.Len)) % list.Len)
-		p, _ := t.cluster.parse(fmt.Sprintf("small-%s-%d", first, n), first+sim.Seed(n), t.lines)
+		t := list.At((start(first, list.Len) + rest) % list.Len * stride(list.Len) % list.Len)
+		p, _ := t.cluster.parse(fmt.Sprintf("small-%s-%d", first, n), first+sim.Seed(n), t.lines...)
 		return p
 	}
 	return nil
 }
 
+// start returns where among n positions the search with a first seed begins. The seed of a night is its date and nine
+// more digits. Each day begins in the widest gap that the earlier days have left, so nights continue the search without
+// knowing how far the others have come.
+func start(first sim.Seed, n int) int {
+	const digits = 1_000_000_000
+	date, rest := int(first/digits), first%digits
+	day := date/10_000*12*31 + date/100%100*31 + date%100
+	return (day%n*stride(n) + int(new(rest.Stream("small")).Below(uint64(n)))) % n
+}
+
 // stride returns a step that visits each of n positions once, and spreads them evenly (Fibonacci hashing).
 func stride(n int) int {
-	s := int64(n) * 618 / 1000
+	s := int64(float64(n) / math.Phi)
 	for new(big.Int).GCD(nil, nil, big.NewInt(s), big.NewInt(int64(n))).Int64() != 1 {
 		s++
 	}

@@ -3,8 +3,8 @@ package small
 import (
 	"context"
 	"slices"
-	"strings"
 	"testing"
+	"time"
 
 	"gyre/internal/testkit/check"
 	"gyre/internal/testkit/longtest"
@@ -15,32 +15,18 @@ import (
 	"gyre/sim"
 )
 
-func TestEveryVerbLineAndSettingIsDrawn(t *testing.T) {
-	// The line model is for saved runs, and the two others say what is checked.
-	missing := map[string]bool{}
-	for _, line := range plan.Directives() {
-		missing[line.Verb] = line.Verb != "model" && line.Verb != "expect"
+func TestNightsContinueTheSearchWithoutRepeatingIt(t *testing.T) {
+	const triples, perNight = 11_000_000, 44_000
+	var starts []int
+	for day := range 100 { // They cover two fifths.
+		date := time.Date(2027, time.November, 20+day, 0, 0, 0, 0, time.UTC)
+		first := sim.Seed((date.Year()*10_000 + int(date.Month())*100 + date.Day()) * 1_000_000_000)
+		starts = append(starts, start(first, triples))
 	}
-	for _, knob := range new(model.DefaultParams()).Knobs() {
-		missing["set "+knob.Name] = knob.Name != "reachable-within"
-	}
-	for seed := range sim.Seed(1500) {
-		p := Draw(seed)
-		for _, step := range p.Steps {
-			missing[step.Verb] = false
-		}
-		for _, s := range p.Settings {
-			check.Equal(t, "a limit of the checks is varied", s.Name == "reachable-within", false)
-			missing["set "+s.Name] = false
-		}
-		for line := range strings.Lines(p.String()) {
-			first, _, _ := strings.Cut(strings.TrimSpace(line), " ")
-			missing[first] = false
-		}
-	}
-	for what, isMissing := range missing {
-		if isMissing {
-			t.Errorf("no scenario has %q", what)
+	slices.Sort(starts)
+	for i, next := range append(starts[1:], starts[0]+triples) {
+		if next-starts[i] < perNight {
+			t.Errorf("one night begins at %d, and another at %d", starts[i], next)
 		}
 	}
 }
@@ -90,11 +76,8 @@ func TestFixesPassSmallScenarios(t *testing.T) {
 		check.Must(t, err)
 		plans = append(plans, p)
 	}
-	for n := range longtest.Or(10, 1000) {
-		plans = append(plans, Draw(sim.Seed(n)))
-		if longtest.Or(false, true) { // Listing the pairs takes a second.
-			plans = append(plans, Nth(1, n))
-		}
+	for n := range longtest.Or(0, 1000) { // Listing the pairs takes a second.
+		plans = append(plans, Nth(1, n))
 	}
 	for _, p := range plans {
 		d, err := judge.Policy{Use: judge.Search, IsGenerated: true}.Judge(context.Background(), judge.Case{

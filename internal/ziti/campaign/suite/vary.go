@@ -13,8 +13,7 @@ import (
 // what costs depend on and generate.Mutate leaves alone: the number of terminators, and the latency of links.
 func Vary(parent compare.Case, seed sim.Seed) compare.Case {
 	rng := seed.Stream("vary")
-	generator := oneOf(&rng, generate.Dense, generate.Burst, generate.Hosts)
-	other := generator(seed, generate.Config{SDKs: true, OneRelease: true})
+	other := generate.Plan(seed, generate.Config{Controllers: 3, Routers: 3, Services: 10, SDKs: true, OneRelease: true})
 	p, err := parent.Plan()
 	switch n := rng.Below(10); {
 	case err != nil || n == 0:

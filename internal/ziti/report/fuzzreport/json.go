@@ -62,7 +62,7 @@ type Campaign struct {
 	Shared      uint64            `json:"shared,omitempty"`
 	Spins       uint64            `json:"spins,omitempty"` // seeds that violate no-spin
 	Drills      uint64            `json:"fresh_drills,omitempty"`
-	Extras      uint64            `json:"extra_scenarios,omitempty"` // bursts or dense
+	Extras      uint64            `json:"extra_scenarios,omitempty"` // short ones
 	Small       small.Coverage    `json:"small,omitzero"`            // of the exhaustive search
 	Coverage    []int             `json:"coverage"`
 	Curve       []int             `json:"curve"`

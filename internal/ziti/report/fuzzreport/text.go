@@ -226,7 +226,7 @@ func (p *Printer) Summary(r *fuzz.Result) {
 		p.printField("covered", "%s", r.Small)
 	}
 	if r.Drills > 0 {
-		p.printField("also", "%d fresh drills, and %d bursts or dense scenarios", r.Drills, r.Extras)
+		p.printField("also", "%d fresh drills, and %d short scenarios", r.Drills, r.Extras)
 	}
 	p.printUnshrunk(r)
 	if p.Config.Corpus == "" {

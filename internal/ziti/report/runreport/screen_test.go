@@ -1,6 +1,7 @@
 package runreport
 
 import (
+	"fmt"
 	"strings"
 	"testing"
 
@@ -47,5 +48,20 @@ func TestLazySectionIsLeftOutIfItHasNoRoom(t *testing.T) {
 		text, isWhole := s.fit(lines)
 		check.Equal(t, "text", text, want)
 		check.Equal(t, "whole", isWhole, want != "")
+	}
+}
+
+func TestPassingRunWithManySkippedStepsIsPrinted(t *testing.T) {
+	for skipped := range 7 {
+		scenario := "cluster controllers=1 routers=1\nservice db on rtr1\n1m crash ctl1 for=1m\n"
+		for i := range skipped {
+			scenario += fmt.Sprintf("%ds lookup db at ctl1\n", 61+i)
+		}
+		r, text := reportOf(), new(strings.Builder)
+		r.Plan, r.W, r.Live = plantest.Parse(t, scenario+"settle 30m\n"), text, cli.NewLive(new(strings.Builder), false)
+		runs := []play.Options{{Algorithm: plantest.Algorithm(t, "reference")}}
+		check.Must(t, r.Execute(runs, 1, func([]play.Options) func() { return func() {} }))
+		_ = r.Print(nil) // Its error is the exit code.
+		check.Equal(t, "it names a skipped step in:\n"+text.String(), strings.Contains(text.String(), "lookup db"), skipped > 0)
 	}
 }

@@ -87,7 +87,7 @@ func (r *Report) printStepsNotDone() {
 	for _, kind := range stepKinds {
 		steps := groupSteps(r.all(), kind.of)
 		for i, step := range steps {
-			r.section(min(caveat+priority(i), extra))
+			r.section([]priority{caveat, cause, detail, extra}[min(i, 3)])
 			if i == stepsShown && !r.Verbose {
 				r.printRemark(kind.label, fmt.Sprintf("and %d more (-v shows them)", len(steps)-i))
 				break
