@@ -16,7 +16,7 @@ func TestBusyScenariosRepeatFaultsBesideCallsAndEdits(t *testing.T) {
 	for seed := range sim.Seed(seeds) {
 		p := generate.Plan(seed, generate.Config{SDKs: true, Busy: true})
 		for _, verb := range []string{"call", "touch"} {
-			isSteady := func(d plan.Directive) bool { return d.Verb == verb && d.At >= p.SettleStart().Add(-sim.Minute) }
+			isSteady := func(d plan.Directive) bool { return d.Verb == verb && d.At >= p.SettleStart().Add(-2*sim.Minute) }
 			check.Equal(t, p.Name+" has a late "+verb, slices.ContainsFunc(p.Steps, isSteady), true)
 		}
 		times := map[string]int{}

@@ -59,6 +59,7 @@ type generator struct {
 	broken                                       []string // the nodes that stay down
 	header                                       []string
 	timeline                                     []timedLine
+	end                                          sim.Duration // of the last fault
 }
 
 type timedLine struct {
@@ -78,7 +79,7 @@ func Plan(seed sim.Seed, config Config) *plan.Plan {
 	g.addSettings()
 	header, start, name := g.header, slices.Clip(g.timeline), "fuzz-"+seed.String()
 	for attempt := 1; ; attempt++ { // The parser knows which steps a cluster cannot have.
-		g.header, g.timeline, g.broken = header, start, nil
+		g.header, g.timeline, g.broken, g.end = header, start, nil, 0
 		g.addTimeline()
 		text := g.text(name, seed)
 		p, err := plan.Parse(name, text)

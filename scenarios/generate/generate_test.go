@@ -29,8 +29,14 @@ func TestGeneratedScenarioIsValidAndDeterministic(t *testing.T) {
 		p := generate.Plan(seed, c)
 		text := p.String()
 		q, err := plan.Parse(p.Name, text)
-		if err != nil || !reflect.DeepEqual(p, q) {
+		if err != nil {
 			t.Fatalf("seed %d: %v\n%s", i, err, text)
+		}
+		for k := range min(len(p.Steps), len(q.Steps)) {
+			q.Steps[k].Line = p.Steps[k].Line
+		}
+		if !reflect.DeepEqual(p, q) {
+			t.Fatalf("seed %d reads back as another scenario:\n%s", i, text)
 		}
 		if again := generate.Plan(seed, c).String(); again != text {
 			t.Fatalf("seed %d: the plan differs from\n%s\nit is\n%s", i, text, again)

@@ -65,7 +65,7 @@ func (g *generator) addHosts(n, routers int) {
 				h.routers = append(h.routers, routerName((i+k)%routers))
 			}
 			count := min(g.Services, w.programs.draw(rng))
-			line := fmt.Sprintf("sdk web via %s x=%d client=%s%s", strings.Join(h.routers, ","), count,
+			line := fmt.Sprintf("sdk web via %s%s client=%s%s", strings.Join(h.routers, ","), unlessOne("x", count),
 				w.client.draw(rng), w.programLimit.draw(rng))
 			if g.members > 1 && w.legacy.draw(rng) {
 				// Only one controller knows the sessions, so nothing could serve the programs if the routers lost it for good.
@@ -79,9 +79,17 @@ func (g *generator) addHosts(n, routers int) {
 		g.hosts = append(g.hosts, h)
 	}
 	if onRouters != nil { // A service must be declared before a program names it.
-		g.addHeader("service web on %s terminators=%d", strings.Join(onRouters, ","), w.terminators.draw(rng))
+		g.addHeader("service web on %s%s", strings.Join(onRouters, ","), unlessOne("terminators", w.terminators.draw(rng)))
 	}
 	g.header = append(g.header, programs...)
+}
+
+// unlessOne returns an option whose default is one.
+func unlessOne(key string, n int) string {
+	if n == 1 {
+		return ""
+	}
+	return fmt.Sprintf(" %s=%d", key, n)
 }
 
 // addSettings draws the lines of the header that declare no node.
@@ -127,8 +135,10 @@ func (g *generator) addLatencies(set func(name, value string)) sim.Duration {
 	}
 	latency := w.latency.draw(rng) * sim.Millisecond
 	jitter := latency * w.jitter.draw(rng) / 100
-	if p := model.DefaultParams(); latency != p.Latency || jitter != p.Jitter {
+	if latency != model.DefaultParams().Latency {
 		set("latency", latency.String())
+	}
+	if jitter != model.DefaultParams().Jitter {
 		set("jitter", jitter.String())
 	}
 	if g.members > 1 && w.distances.draw(rng) { // A router prefers the leader, and then the controller that is nearest.

@@ -176,11 +176,6 @@ func (g *generator) addStep(at sim.Duration, s steps.Step, v *steps.Verb, span c
 	t := steps.StandardTiming()
 	t.Span, t.Delay = max(g.drawTime(span), sim.Millisecond), max(g.drawTime(w.delay), 100*sim.Millisecond)
 	t.Count, t.Factor = 1+g.below(3), oneOf(rng, t.Factor/10, t.Factor)
-	if v.Usage.Links() {
-		// The checks take a slow link for one that works, and expect nothing to be left in it when the fault ends. So a
-		// round trip stays below the ten seconds after which a program gives a link up.
-		t.Delay = min(t.Delay, 4*sim.Second)
-	}
 	words, inverse := s.Words(), inverseOf(v.Usage.Verb())
 	canUndo := inverse != "" && g.allows(inverse) && !strings.Contains(string(s), plan.GroupLeader)
 	hasLength := strings.Contains(string(s), "{span}")
@@ -199,6 +194,10 @@ func (g *generator) addStep(at sim.Duration, s steps.Step, v *steps.Verb, span c
 		}
 	}
 	g.timeline = append(g.timeline, timedLine{at, s.At(at, t)})
+	if strings.Contains(string(s), "{until}") {
+		at = t.Until(at)
+	}
+	g.end = max(g.end, at+t.Span)
 }
 
 // inverseOf returns the verb that undoes another if it has the same operands, or "".
@@ -225,17 +224,15 @@ func (g *generator) addUpgrade(at sim.Duration) {
 	for i := range g.members {
 		g.addAt(at+sim.Duration(i)*gap, "upgrade %s %s", controllerName(i), model.Newest().Name)
 	}
-	g.addAt(at+sim.Duration(g.members)*gap, "upgrade routers %s", model.Newest().Name)
+	at += sim.Duration(g.members) * gap
+	g.addAt(at, "upgrade routers %s", model.Newest().Name)
+	g.end = max(g.end, at)
 }
 
 // addSteadyLoad adds calls and edits that outlast the other steps by more than the minute for which a service may be
 // unreachable. So their damage has to be noticed in a cluster that is still busy.
 func (g *generator) addSteadyLoad(from sim.Duration) {
-	until := from
-	for _, line := range g.timeline {
-		until = max(until, line.at)
-	}
-	until += 90 * sim.Second
+	until := max(from, g.end) + 90*sim.Second
 	period := func(times sim.Duration) sim.Duration { return ((until-from)/times/sim.Second + 1) * sim.Second }
 	if g.allows("call") {
 		g.addAt(from, "call web at %s every=%s until=%s", controllerName(g.below(g.members)), period(36), until)

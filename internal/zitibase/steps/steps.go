@@ -215,6 +215,9 @@ var StandardTiming = sync.OnceValue(func() Timing {
 	}
 })
 
+// Until returns when a step that begins at the given time is repeated for the last time.
+func (t Timing) Until(at sim.Duration) sim.Duration { return at + sim.Duration(2*t.Count)*t.Delay }
+
 // At returns the line of a timeline that has the step at the given time.
 func (s Step) At(at sim.Duration, t Timing) string {
 	line := at.String() + " " + string(s)
@@ -225,7 +228,7 @@ func (s Step) At(at sim.Duration, t Timing) string {
 	}
 	fill("{span}", t.Span)
 	fill("{delay}", t.Delay)
-	fill("{until}", at+sim.Duration(2*t.Count)*t.Delay)
+	fill("{until}", t.Until(at))
 	fill("{count}", t.Count)
 	fill("{factor}", t.Factor)
 	fill("{release}", t.Release)

@@ -32,7 +32,7 @@ func TestGivenScenarioHasTheVerdictOfGyreRun(t *testing.T) {
 	for seed := range longtest.Or[sim.Seed](4, 25) {
 		p := generate.Plan(seed+1, generate.Config{Controllers: 3, Routers: 2, Services: 3, Cards: 4, OneRelease: true})
 		if seed%4 == 3 {
-			p.Settle = 5 * sim.Second
+			p.Settle = sim.Millisecond
 		}
 		scenarios = append(scenarios, p)
 	}
