@@ -95,10 +95,12 @@ func unlessOne(key string, n int) string {
 // addSettings draws the lines of the header that declare no node.
 func (g *generator) addSettings() {
 	rng, w := &g.rng, &weights
-	settings := map[string]string{}
+	params, isSet := model.DefaultParams(), map[string]bool{}
 	set := func(name, value string) {
-		if _, isSet := settings[name]; !isSet {
-			settings[name] = value
+		next := params
+		err := next.Set(name, value)
+		if err == nil && !isSet[name] && !closesHealthyChannels(&next) {
+			params, isSet[name] = next, true
 			g.addHeader("set %s=%s", name, value)
 		}
 	}
@@ -124,6 +126,12 @@ func (g *generator) addSettings() {
 	if g.members > 1 && g.allows("disconnect") && w.missingEndpoint.draw(rng) {
 		g.addAt(warmUp, "disconnect routers->%s", oneOf(rng, plan.GroupLeader, controllerName(g.below(g.members))))
 	}
+}
+
+// closesHealthyChannels reports whether a channel counts as silent before its next heartbeat is sent. Such settings
+// contradict each other: no software that obeys both could keep a channel open.
+func closesHealthyChannels(p *model.Params) bool {
+	return p.CloseSilent <= p.HeartbeatEvery+p.HeartbeatCheck
 }
 
 // addLatencies draws the latencies of the links. It returns the longest time of a message between controllers.
