@@ -332,20 +332,22 @@ func (l *eventLog) noteCommit(s sim.Stamp, m *model.Msg, entry *model.Entry) {
 		l.add(s.At, s.Node, place{router: entry.Router, service: entry.Service}, explain.Event, text)
 		return
 	}
-	what := "the delete"
-	switch {
-	case entry.Verb == model.CreateTerm:
-		what = "the create"
-	case entry.Origin == model.ByOperator:
-		what = "the operator's delete"
+	change := map[model.Verb]string{
+		model.CreateTerm: "create", model.DeleteTerm: "delete", model.DeleteTerms: "delete",
+		model.UpdateTerm: "update", model.Drain: "update",
+	}[entry.Verb]
+	what := "the " + change
+	if entry.Origin == model.ByOperator {
+		what = "the operator's " + change
 	}
-	if entry.Verb != model.CreateTerm {
+	if change == "delete" {
 		l.noteDecision(s, m, "commits "+what+" of %s")
 	}
 	l.eachTerm(m, func(id model.TermID) {
-		if entry.Verb == model.CreateTerm {
+		switch change {
+		case "create":
 			l.stored[id] = true
-		} else {
+		case "delete":
 			l.countDelete(id)
 		}
 		l.latest = l.places[id]
