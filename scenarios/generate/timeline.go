@@ -46,6 +46,8 @@ func (g *generator) addTimeline() {
 		start += warmUp + rng.Between(0, 60)*sim.Second
 	}
 	if g.hasTwin { // A twin that stays is a misconfiguration which no fix can serve, so this one is stopped again.
+		// Nor can any controller tell which process is the router if both dial it at its start, so the router comes first.
+		start = max(start, warmUp)
 		g.addAt(start, "start rtr2")
 		start += g.drawTime(w.gap)
 		g.addAt(start, "crash rtr2")
