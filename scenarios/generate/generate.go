@@ -72,9 +72,9 @@ type timedLine struct {
 // that controllers have to answer from stale state. Faults overlap, and some directives may have no effect. The
 // fault-free end of the run (the settle phase) is long enough for every release.
 func Plan(seed sim.Seed, config Config) *plan.Plan {
-	g := &generator{Config: config.withDefaults(), rng: cmp.Or(config.Cluster, seed).Stream("cluster")}
+	g := &generator{Config: config.withDefaults(), rng: cmp.Or(config.Cluster, seed).Stream("header")}
 	g.addNodes()
-	g.rng = seed.Stream("plan")
+	g.rng = seed.Stream("timeline")
 	g.addHeader("seed %s", seed)
 	g.addSettings()
 	header, start, name := g.header, slices.Clip(g.timeline), "fuzz-"+seed.String()

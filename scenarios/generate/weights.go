@@ -33,7 +33,7 @@ var weights = struct { //tidy:ok constant table
 	undone, spelledOut, repeated, lasting           percentage
 	held, upgrade                                   percentage
 }{
-	controllers:      choice[int]{{1, 400}, {2, 250}, {3, 250}, {4, 10}, {5, 50}, {6, 5}, {7, 10}, {8, 5}, {9, 5}},
+	controllers:      choice[int]{{1, 130}, {2, 370}, {3, 400}, {4, 10}, {5, 50}, {6, 5}, {7, 10}, {8, 5}, {9, 5}},
 	spares:           choice[int]{{0, 750}, {1, 230}, {2, 10}},
 	routers:          choice[int]{{1, 640}, {2, 320}, {3, 10}, {6, 20}, {15, 10}, {50, 5}},
 	hosts:            choice[int]{{1, 300}, {2, 290}, {3, 400}, {8, 10}},
@@ -41,7 +41,7 @@ var weights = struct { //tidy:ok constant table
 	terminators:      choice[int]{{1, 870}, {2, 110}, {3, 20}},
 	routersOfProgram: choice[int]{{1, 660}, {2, 270}, {4, 55}},
 	nonVoters:        8,
-	standalone:       70,
+	standalone:       50,
 	twin:             25,
 	program:          65,
 	client: choice[string]{

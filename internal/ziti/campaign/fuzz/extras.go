@@ -59,8 +59,11 @@ type failedDrill struct {
 // shortScenarios returns the short scenarios of a seed.
 func shortScenarios(seed sim.Seed) (all []*plan.Plan) {
 	rng := seed.Stream("short")
-	for range shortPerSeed {
+	for i := range shortPerSeed {
 		config := generate.Config{Controllers: 4, Routers: 3, Services: 10, SDKs: true, OneRelease: true}
+		if i < shortPerSeed/3 { // Many bugs need only one controller, which costs a third.
+			config.Controllers = 1
+		}
 		all = append(all, withOldClients(generate.Plan(sim.Seed(rng.Next()>>1), config)))
 	}
 	return all

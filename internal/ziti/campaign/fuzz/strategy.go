@@ -136,7 +136,9 @@ func (c *Config) generatePlan(seed sim.Seed, mutationPool pool) *plan.Plan {
 // cluster starts with the one before. In a few other scenarios, a router or the controllers keep that one, or programs
 // have old clients.
 func (c *Config) fromScratch(seed sim.Seed, config generate.Config) *plan.Plan {
-	p, rng := c.generated(seed, config), seed.Stream("old nodes")
+	rng := seed.Stream("kind")
+	config.SDKs = config.SDKs && rng.Chance(1, 2) // The reference runs the others.
+	p := c.generated(seed, config)
 	switch {
 	case !c.guardsRelease() || config.OneRelease || config.FaultFree:
 	case hasDirective(p, "upgrade"):
