@@ -2,7 +2,8 @@
 //
 //	go run ./internal/testkit/mutate -n 50 -seed 1
 //
-// With directories as arguments, it mutates only their packages, and runs only their tests.
+// With directories as arguments, it mutates only their packages, and runs only their tests. With -gyre, the
+// command gyre has to catch the mutants instead, with the given arguments.
 //
 // It draws mutants uniformly from all places in the committed product code, and tests them in a temporary clone. To
 // avoid a compilation for each mutant, it compiles all of them into the code at once, with package mutation. To avoid
@@ -26,15 +27,17 @@ import (
 	"math/rand/v2"
 	"os"
 	"os/signal"
+	"strings"
 )
 
 func main() {
 	n := flag.Int("n", 50, "number of mutants")
 	seed := flag.Uint64("seed", 1, "seed of the sample")
 	minimum := flag.Int("min", 0, "fail if fewer than this `percent` of the mutants are caught")
+	command := flag.String("gyre", "", "run the command gyre with these `arguments`, in place of the tests")
 	flag.Parse()
 	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt)
-	err := measure(ctx, os.Stdout, ".", *n, *seed, *minimum, flag.Args()...)
+	err := measure(ctx, os.Stdout, ".", options{*n, *seed, *minimum, strings.Fields(*command), flag.Args()})
 	stop()
 	if err != nil {
 		fmt.Fprintln(os.Stderr, "mutate:", err)
@@ -42,11 +45,20 @@ func main() {
 	}
 }
 
+// options are the command's flags and arguments.
+type options struct {
+	n       int
+	seed    uint64
+	minimum int      // per cent
+	command []string // if not empty, the arguments of gyre, which runs in place of the tests
+	only    []string // if not empty, the directories of the packages to mutate and to test
+}
+
 // measure finds out how well the tests of the repository in the directory repo catch mutants, which are small
-// deliberate changes of its code. It tests a sample of n mutants, which seed selects, and prints each one as it is
-// caught, then the survivors and the share that was caught. It fails if that share is below minimum percent.
-// only, if given, has the directories of the packages to mutate and to test.
-func measure(ctx context.Context, out io.Writer, repo string, n int, seed uint64, minimum int, only ...string) error {
+// deliberate changes of its code. It tests a sample of them, and prints each one as it is caught, then the survivors
+// and the share that was caught. It fails if that share is below the minimum.
+func measure(ctx context.Context, out io.Writer, repo string, o options) error {
+	n, seed, minimum := o.n, o.seed, o.minimum
 	if n < 1 {
 		return fmt.Errorf("-n is %d: want at least one mutant", n)
 	}
@@ -59,7 +71,7 @@ func measure(ctx context.Context, out io.Writer, repo string, n int, seed uint64
 	if err != nil {
 		return err
 	}
-	w.only = only
+	w.only = o.only
 	all, err := w.listMutants(ctx)
 	if err != nil {
 		return err
@@ -74,7 +86,12 @@ func measure(ctx context.Context, out io.Writer, repo string, n int, seed uint64
 		return err
 	}
 	t := newTrial(w, out, mutants)
-	if err := t.runSuites(ctx); err != nil {
+	if len(o.command) > 0 {
+		err = t.runCommand(ctx, o.command)
+	} else {
+		err = t.runSuites(ctx)
+	}
+	if err != nil {
 		return err
 	}
 	t.printSurvivors()

@@ -44,13 +44,26 @@ func TestPanics(t *testing.T) {
 func TestAlwaysFails(t *testing.T) { t.Error(Broken(5)) }
 `
 
-func TestOnlyAMutantThatAloneBreaksAPassingTestIsCaught(t *testing.T) {
+const smallCommand = `package main
+
+import (
+	"os"
+
+	"gyre/p"
+)
+
+func main() { os.Exit(map[[3]bool]int{{true}: 1, {1: true}: 2}[[3]bool{p.Checked(1), p.Crashes(4)}]) }
+`
+
+func smallRepository(t *testing.T) string {
+	t.Helper()
 	longtest.BeforeMerge(t, "it builds a module")
 	repo := t.TempDir()
 	if err := os.CopyFS(repo, fstest.MapFS{
-		"go.mod":      {Data: []byte("module gyre\n\ngo 1.26\n")},
-		"p/p.go":      {Data: []byte(smallProduct)},
-		"p/p_test.go": {Data: []byte(smallTests)},
+		"go.mod":           {Data: []byte("module gyre\n\ngo 1.26\n")},
+		"cmd/gyre/main.go": {Data: []byte(smallCommand)},
+		"p/p.go":           {Data: []byte(smallProduct)},
+		"p/p_test.go":      {Data: []byte(smallTests)},
 	}); err != nil {
 		t.Fatal(err)
 	}
@@ -61,11 +74,29 @@ func TestOnlyAMutantThatAloneBreaksAPassingTestIsCaught(t *testing.T) {
 	if _, err := outputLines(t.Context(), repo, "sh", "-c", commit); err != nil {
 		t.Fatal(err)
 	}
+	return repo
+}
+
+func TestCommandCatchesAMutantWithAFindingOrACrash(t *testing.T) {
 	var out strings.Builder
-	if err := measure(t.Context(), &out, repo, 50, 1, 0, "other"); err == nil {
+	o := options{n: 50, command: []string{"fuzz"}, only: []string{"p"}}
+	if err := measure(t.Context(), &out, smallRepository(t), o); err != nil {
+		t.Fatal(err)
+	}
+	for _, want := range []string{"n <= 1\n    caught by a finding\n", "n <= 4\n    caught by a crash\n", "caught 2 of 5"} {
+		if !strings.Contains(out.String(), want) {
+			t.Errorf("missing %q in:\n%s", want, &out)
+		}
+	}
+}
+
+func TestOnlyAMutantThatAloneBreaksAPassingTestIsCaught(t *testing.T) {
+	repo := smallRepository(t)
+	var out strings.Builder
+	if err := measure(t.Context(), &out, repo, options{n: 50, seed: 1, only: []string{"other"}}); err == nil {
 		t.Errorf("another directory has mutants:\n%s", &out)
 	}
-	err := measure(t.Context(), &out, repo, 50, 1, 41, "./p/")
+	err := measure(t.Context(), &out, repo, options{n: 50, seed: 1, minimum: 41, only: []string{"./p/"}})
 	if err == nil || err.Error() != "fewer than 41% were caught" {
 		t.Errorf("got the error %v, want one about the minimum", err)
 	}
