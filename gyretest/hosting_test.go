@@ -62,7 +62,7 @@ var allButConverges = []string{"no-storm", "no-missing", "no-stuck", "reachable"
 // TestHostingFindingIsSavedAcceptedAndFixed follows a registry that asks only once, through four runs of its test.
 func TestHostingFindingIsSavedAcceptedAndFixed(t *testing.T) {
 	h := gyretest.Hosting{Dir: t.TempDir(), First: 3, Budget: 30, Tolerate: allButConverges}
-	h.Plans = generate.Config{Routers: 1}
+	h.Plans = generate.Config{Routers: 1, Cards: 1}
 	seeds := flag.Lookup("gyre.seeds").Value
 	before := seeds.String()
 	t.Cleanup(func() { _ = seeds.Set(before) })
@@ -139,7 +139,7 @@ func TestSavedScenarioIsDamagedStaleOrKnown(t *testing.T) {
 		{record, true, true, "has nothing to replay"},
 	} {
 		h := gyretest.Hosting{Dir: t.TempDir(), First: 3, Tolerate: allButConverges}
-		h.Plans = generate.Config{Routers: 1}
+		h.Plans = generate.Config{Routers: 1, Cards: 1}
 		dir := filepath.Join(h.Dir, "TestX")
 		if err := errors.Join(os.Mkdir(dir, 0o777), os.WriteFile(filepath.Join(dir, "fail-1.txt"), []byte(c.text), 0o666)); err != nil {
 			t.Fatal(err)

@@ -18,7 +18,7 @@ import (
 func oneRouter(t *testing.T) gyretest.Hosting {
 	return gyretest.Hosting{
 		Dir: t.TempDir(), First: 3, Budget: 10, Tolerate: []string{"no-storm"},
-		Plans: generate.Config{Routers: 1},
+		Plans: generate.Config{Routers: 1, Cards: 1},
 	}
 }
 

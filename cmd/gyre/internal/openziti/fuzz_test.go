@@ -133,7 +133,7 @@ func TestFuzzHoldsIgnoresSharedViolations(t *testing.T) {
 	stdout, stderr, code := cmdtest.Run(t, "fuzz", "-a", "ziti-1.0.0", "--holds", "ziti-1.1.8", "--seeds", "1..4", "--no-shrink",
 		"--strategy", "uniform", "--corpus", t.TempDir(), "-v")
 	shared := regexp.MustCompile(`(?m)^shared   [1-9]\d* violations that cannot be told from those of ziti-1.1.8$`)
-	if code != command.ExitViolated || !shared.MatchString(stdout) || !strings.Contains(stdout, "Violates no-spin, stays-converged, session-reads") {
+	if code != command.ExitViolated || !shared.MatchString(stdout) || !strings.Contains(stdout, "(no-spin in ziti-1.0.0)") {
 		t.Errorf("exit code %d\n%s%s", code, stdout, stderr)
 	}
 }

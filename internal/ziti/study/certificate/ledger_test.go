@@ -4,6 +4,7 @@ import (
 	"testing"
 
 	"gyre/internal/testkit/longtest"
+	"gyre/internal/ziti/testkit/plantest"
 	"gyre/internal/zitibase/ledger"
 	"gyre/model"
 	"gyre/scenarios/generate"
@@ -46,6 +47,10 @@ func TestAgreesWithLedger(t *testing.T) {
 			a, _ := model.LookupAlgorithm(name)
 			p := generate.Plan(seed+1, generate.Config{Controllers: 3, Routers: 3, Services: 5, OneRelease: true,
 				Settle: a.Release})
+			if seed == 0 { // A delete is applied when its service is back, which is rare in generated scenarios.
+				p = plantest.Parse(t, "cluster controllers=3 routers=1\nservice web on rtr1\nset latency=50ms\n"+
+					"1m toggle web on rtr1 every=250ms until=1m20s\nsettle 1m\n")
+			}
 			w := &recorder{names: p.Names(), terminators: map[model.TermID]string{}, generations: map[model.TermID]uint64{}}
 			both := &pair{recorder: w, t: t, log: ledger.New()}
 			if _, err := play.Run(p, play.Options{Algorithm: a, NoChecks: true, NoDigest: true,
