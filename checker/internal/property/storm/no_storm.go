@@ -192,7 +192,8 @@ func (x *noStorm) handleRequest(r *property.Run, e *property.Event) {
 // checkDeadline handles n requests about a place or, if that is not known, of a router.
 func (x *noStorm) checkDeadline(r *property.Run, e *property.Event, n uint64, place int32, term model.TermID) {
 	x.requests.lastAt = r.Now()
-	router, mustRetry := e.Stamp.Node, r.Clock.Obstacle(scope.All()) != clock.None
+	router := e.Stamp.Node
+	mustRetry := r.Clock.Obstacle(scope.Scope{Router: router}) != clock.None // No controller in its reach can write.
 	isLate := place == property.NoPlace && r.RouterPastDeadline(router) ||
 		place != property.NoPlace && r.PastDeadline(place)
 	if isLate && !mustRetry {
