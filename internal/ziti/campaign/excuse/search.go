@@ -1,7 +1,6 @@
 package excuse
 
 import (
-	"cmp"
 	"slices"
 
 	"gyre/scenarios/plan"
@@ -24,8 +23,6 @@ type search struct {
 func union(groups []group) group {
 	return slices.Compact(slices.Sorted(slices.Values(slices.Concat(groups...))))
 }
-
-func inOrder(a, b group) int { return cmp.Compare(a[0], b[0]) }
 
 // try reports whether the harm stays without some more steps, and then keeps them out.
 func (s *search) try(groups ...group) bool {
@@ -101,7 +98,7 @@ func (s *search) run(groups []group) *play.Outcome {
 	s.halve(rest[len(rest)/2:])
 	// A group may have been needed only beside steps that have been left out since, as allow is beside deny. So each is
 	// tried again, which takes no run if there are none.
-	needed := slices.SortedFunc(slices.Values(s.needed), inOrder)
+	needed := slices.SortedFunc(slices.Values(s.needed), slices.Compare)
 	s.needed = nil
 	for i := range needed {
 		s.halve(needed[i : i+1])

@@ -45,11 +45,14 @@ func (s span) meets(d *plan.Directive) bool { return d.At < s.to && endOf(d) >= 
 func endOf(d *plan.Directive) sim.Time { return max(d.At.Add(d.For), d.Until) }
 
 // groupsOf groups the steps that do the same to the same nodes and service, however long or much. Those that come
-// during a harm are apart from those that can have caused it.
+// during a harm are apart from those that can have caused it. The crash of a twin ends a fault, and is in none.
 func groupsOf(p *plan.Plan, harms []harm) (all []group) {
 	index := map[string]int{}
 	for i := range p.Steps {
 		d := &p.Steps[i]
+		if d.Verb == "crash" && slices.ContainsFunc(p.Twins, func(t [2]string) bool { return slices.Equal(d.Nodes, t[:1]) }) {
+			continue
+		}
 		isDuring := slices.ContainsFunc(harms, func(h harm) bool { return h.span().from < d.At && d.At < h.span().to })
 		key := fmt.Sprint(d.Verb, d.Nodes, d.Pairs, d.Groups, d.Service, d.Word, isDuring)
 		if _, ok := index[key]; !ok {
