@@ -169,7 +169,10 @@ func (c *controller) peerUp(node sim.NodeID, conn sim.ConnID, dialedByPeer bool)
 	}
 
 	p.conn, p.outbound = conn, !dialedByPeer
-	p.backoff, p.lastHeard = 0, c.now
+	p.lastHeard = c.now
+	if c.cfg.UpToRevision6 { // Since then, only the peer's hello shows that it has not refused the connection.
+		p.backoff = 0
+	}
 	c.out.Send(conn, model.Msg{Kind: model.PeerHello, Aux: c.version()})
 	returnedAt := p.failedAt.Add(c.now.Sub(p.failedAt) / 2) // Only the two bounds are known.
 	raftlog.Reconnected(c.log, c.now, node, p.lostAt, returnedAt, c.out)
@@ -186,6 +189,7 @@ func (c *controller) peerDown(node sim.NodeID, conn sim.ConnID) {
 	if p == nil || p.conn != conn {
 		return
 	}
+	wasRefused := p.version == 0 && !c.cfg.UpToRevision6
 	p.conn, p.version, p.lostAt, p.failedAt = 0, 0, c.now, c.now
 	if c.gossip != nil {
 		c.gossip.PeersChanged()
@@ -195,8 +199,21 @@ func (c *controller) peerDown(node sim.NodeID, conn sim.ConnID) {
 		c.complete(c.findOp(id), model.Other, noIndex)
 	}
 	p.retryAt = c.now.Add(c.params.DialFirst)
+	if wasRefused {
+		p.backoff = c.backoffAfterRefusal(p.backoff)
+		p.retryAt = c.now.Add(p.backoff)
+	}
 	c.armMesh()
 	c.recordPeerState()
+}
+
+// backoffAfterRefusal returns the next wait after a connection that the peer has closed at once. That counts as a failed
+// dial, for raft and since ba809e4d2 for the dialer of the mesh (connectionLost in peer_dial_state.go).
+func (c *controller) backoffAfterRefusal(last sim.Duration) sim.Duration {
+	if c.release <= model.Ziti180 {
+		return min(max(2*last, c.params.DialFirst), c.meshBackoffMax())
+	}
+	return min(max(2*last, sim.Second), sim.Minute)
 }
 
 // readOnly reports whether a connected peer runs another version. Then every write is refused.
@@ -239,7 +256,7 @@ func (c *controller) handlePeerMessage(from sim.NodeID, conn sim.ConnID, m model
 	case model.PeerHello:
 		// A hello carries the peer's version in Aux.
 		c.noteIfWritable()
-		p.version = m.Aux
+		p.version, p.backoff = m.Aux, 0
 		if c.gossip != nil && p.gossips() {
 			c.gossip.PeerUp(from)
 		}

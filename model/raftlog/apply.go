@@ -121,14 +121,18 @@ func (l *replica) applyConfChange(e *raftpb.Entry) bool {
 	if e.GetIndex() <= l.disk.conf.index {
 		return false
 	}
-	var cc raftpb.ConfChangeV2
-	err := proto.Unmarshal(e.GetData(), &cc)
-	sim.Assert(err == nil, "raft: membership change %d: %v", e.GetIndex(), err)
-	state := l.engine.ApplyConfChange(&cc)
+	state := l.engine.ApplyConfChange(decodeConfChange(e))
 	l.disk.conf = membership{index: e.GetIndex(), voters: state.GetVoters(), learners: state.GetLearners()}
 	l.saveConf()
 	if l.IsLeader() {
 		l.updatePeers()
 	}
 	return true
+}
+
+func decodeConfChange(e *raftpb.Entry) *raftpb.ConfChangeV2 {
+	var cc raftpb.ConfChangeV2
+	err := proto.Unmarshal(e.GetData(), &cc)
+	sim.Assert(err == nil, "raft: membership change %d: %v", e.GetIndex(), err)
+	return &cc
 }

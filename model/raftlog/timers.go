@@ -1,6 +1,8 @@
 package raftlog
 
 import (
+	"slices"
+
 	"go.etcd.io/raft/v3"
 	"go.etcd.io/raft/v3/raftpb"
 	"go.etcd.io/raft/v3/tracker"
@@ -116,11 +118,34 @@ func (l *replica) maybeCampaign() bool {
 	}
 	l.replayTicks() // A follower's engine does not tick, so tell it how much time has passed.
 	l.resetElectionTimeout()
+	l.commitRemovalOfOtherVoter()
 	_ = l.engine.Campaign()
 	if refused := l.engine.BasicStatus().RaftState == raft.StateFollower; refused {
 		l.waitAsFollower()
 	}
 	return true
+}
+
+// commitRemovalOfOtherVoter handles one of two voters that has missed its leader, and whose log takes the other's vote
+// away. In hashicorp/raft a change of membership counts from when it is appended, so this member can win alone. The
+// engine waits for the commit, of which the other may never tell once it has left. So it is told here. That is safe,
+// because nobody can be elected without this member's vote, and so without its entries.
+func (l *replica) commitRemovalOfOtherVoter() {
+	voters, self := l.disk.conf.voters, uint64(l.self)
+	if l.cfg.UpToRevision6 || len(voters) != 2 || !l.isVoter(self) {
+		return
+	}
+	entries := l.disk.slice(max(l.disk.applied, l.disk.conf.index)+1, l.disk.last()+1)
+	i := slices.IndexFunc(entries, func(e *raftpb.Entry) bool { return e.GetType() != raftpb.EntryNormal })
+	if i < 0 || entries[i].GetIndex() <= l.committed {
+		return
+	}
+	change := decodeConfChange(entries[i]).GetChanges()[0]
+	other, term, index := change.GetNodeId(), l.term, entries[i].GetIndex()
+	if change.GetType() == raftpb.ConfChangeAddNode || other == self || !l.isVoter(other) {
+		return
+	}
+	_ = l.engine.Step(&raftpb.Message{Type: raftpb.MsgHeartbeat.Enum(), From: &other, Term: &term, Commit: &index})
 }
 
 // waitAsFollower handles a member that has missed its leader but may not stand for election, because it is no voter or

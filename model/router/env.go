@@ -12,6 +12,7 @@ var (
 	_ optional.OfflineQueuer  = env{}
 	_ optional.DeleteTracker  = env{}
 	_ optional.ControllerRing = env{}
+	_ optional.Revisioned     = env{}
 	_ core.Desirer            = env{}
 	_ core.Doorman            = env{}
 	_ core.FixRecorder        = env{}
@@ -81,6 +82,9 @@ func (e env) ModelController() sim.NodeID {
 func (e env) QueuesOffline(ctrl sim.NodeID) bool {
 	return !e.r.channelTo(ctrl).connected()
 }
+
+// UpToRevision6 implements optional.Revisioned.
+func (e env) UpToRevision6() bool { return e.r.cfg.UpToRevision6 }
 
 // RemovesAsync reports whether ctrl has said in its hello that it takes removals without a timeout.
 func (e env) RemovesAsync(ctrl sim.NodeID) bool { return e.r.channelTo(ctrl).removesAsync }

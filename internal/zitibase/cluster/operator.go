@@ -77,6 +77,10 @@ func (c *Cluster) enqueue(key subject, what string, msg model.Msg) {
 // usable it retries later. After OperatorPatience it records the request as skipped and moves on to the next.
 func (c *Cluster) sendRequest(q *queue) {
 	req := &q.requests[0]
+	if req.isWritten && !c.config.UpToRevision6 { // More attempts would keep a slow leader behind for ever.
+		c.finishRequest(q)
+		return
+	}
 	if c.Now().Sub(req.queuedAt) > req.patience {
 		// An earlier attempt may still have taken effect.
 		c.policies.uncertain[q.key] = true
@@ -197,8 +201,8 @@ func (c *Cluster) handleReply(op sim.OpID, code model.Code) {
 	}
 }
 
-// noteLateReply records the success of an attempt that the operator has stopped waiting for. The operator goes on
-// trying, but the step has been carried out.
+// noteLateReply records the success of an attempt that the operator has stopped waiting for. The step has been
+// carried out, although up to revision 6 the operator goes on trying.
 func (c *Cluster) noteLateReply(op sim.OpID, code model.Code) {
 	if q := c.operator.late[op]; q != nil && code == model.OK {
 		q.requests[0].isWritten = true

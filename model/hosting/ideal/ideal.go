@@ -9,6 +9,7 @@ import (
 
 	"gyre/model"
 	"gyre/model/hosting/core"
+	"gyre/model/internal/optional"
 	"gyre/sim"
 )
 
@@ -26,6 +27,7 @@ type term struct {
 	state   model.State
 	closed  bool
 	req     uint64   // request under way; 0 is none
+	first   uint64   // the first request since the state has changed; 0 is none
 	retryAt sim.Time // retryAt is the earliest time for the next request.
 }
 
@@ -78,13 +80,17 @@ func (r *registry) RemoveReply(_ sim.NodeID, m *model.Msg) {
 }
 
 // matchReply returns the terminator whose newest request m answers, or nil if the reply is out of date. It ends
-// that request and sets the earliest time for a retry.
+// that request and sets the earliest time for a retry. The success of an earlier request for the same change counts
+// too, or a controller that answers only after the timeout would be asked for ever.
 func (r *registry) matchReply(m *model.Msg) *term {
 	i, found := r.find(m.Term)
-	if !found || r.terms[i].req != m.Req {
+	if !found {
 		return nil
 	}
 	t := r.terms[i]
+	if isLateSuccess := m.Code == model.OK && t.first != 0 && m.Req >= t.first; t.req != m.Req && !isLateSuccess {
+		return nil
+	}
 	t.req, t.retryAt = 0, r.env.Now().Add(model.IdealRetry)
 	return t
 }
@@ -178,6 +184,9 @@ func (r *registry) sendRequest(t *term) bool {
 		return false
 	}
 	t.req, t.retryAt = m.Req, r.env.Now().Add(max(r.env.Params().RequestTimeout, model.IdealRetry))
+	if t.first == 0 && !optional.UpToRevision6(r.env) {
+		t.first = m.Req
+	}
 	return true
 }
 
@@ -215,7 +224,7 @@ func (r *registry) setState(t *term, state model.State, why model.Code) {
 		Kind: model.NoteState, Term: t.id, Service: t.key.Service, N: t.key.Index,
 		From: t.state, State: state, Code: why,
 	})
-	t.state = state
+	t.state, t.first = state, 0
 }
 
 // Canon writes the registry to a fingerprint, by which the simulator detects that a state recurs. A retry time is
@@ -232,5 +241,8 @@ func (r *registry) Canon(c *sim.Canon) {
 			c.When("again", t.retryAt)
 		}
 		c.Same(func(c *sim.Canon) { c.Count("req", t.req, t.req) })
+		if t.first != 0 {
+			c.Same(func(c *sim.Canon) { c.Count("first", t.first, t.first) })
+		}
 	}
 }
