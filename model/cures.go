@@ -115,5 +115,6 @@ func suspectFixes() []SwitchInfo {
 		fix(80, "a router saves the index of its list of members, and lets a follower's newer list drop a controller"),
 		fix(81, "a follower whose create is a duplicate applies the log that far before it looks for the row"),
 		fix(82, "a program with ziti-sdk-jvm closes a channel whose latency probe has no answer within ten seconds"),
+		fix(83, "a program's create that cannot be sent holds up only those that need the same controller"),
 	}
 }

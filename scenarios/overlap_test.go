@@ -57,6 +57,15 @@ func TestOverlappingFaultsRaiseNoFalseAlarm(t *testing.T) {
 			"sdk web via rtr1 client=sdk-golang\nseed 55701\nlink routers<->ctl2 latency=1ms\n" +
 			"20s pause rtr1 for=10m\n20s rekey sdk1\n21s overload ctl2 x=30 for=10m",
 		"a link is too slow for a program's probes": oneProgram + "0s half-open rtr1->sdk1\n2m slow rtr1->sdk1 by=10s for=5m",
+		"a router is left with a removed controller": "cluster controllers=2 routers=1 spares=1\n" +
+			"sdk web via rtr1 client=sdk-golang\nseed 1\n1s elect ctl2\n5s disconnect rtr1->ctl2\n5s leave ctl1\n" +
+			"5s join ctl3 non-voter",
+		"the operator hears of a success only after its timeout": "cluster controllers=1 routers=2\nservices 3 on rtr1\n" +
+			"sdk web via rtr1 client=sdk-golang\nsdk web via rtr2 client=sdk-golang\nseed 1\nset latency=400ms\n" +
+			"set jitter=400ms\n0s lag ctl1 by=3s700ms for=10m\n0s restart ctl1 down=59s\n0s tunneler-off rtr1",
+		"a follower refuses the dials of a slow leader": threeControllers +
+			"sdk web via rtr1 legacy=ctl2 client=ziti-tunnel\nseed 3\n1s elect ctl3\n5s lag controllers by=1s for=10m\n" +
+			"5s half-open ctl3->ctl2",
 		"requests have a long timeout": oneProgram +
 			"set request-timeout=30s\n1m crash ctl1 for=5m\n1m restart rtr1 down=1s",
 	})
@@ -98,4 +107,28 @@ func TestRouterKeepsNewerPermissionsThanAFollowers(t *testing.T) {
 	for revision, deletes := range map[string]uint64{"model 6": 2, "model 7": 1} {
 		check.Equal(t, revision, runTextWith(t, "ziti-fixed", fmt.Sprintf(text, revision)).Report.Deletes, deletes)
 	}
+}
+
+func TestIdealTakesASuccessThatComesAfterItsTimeout(t *testing.T) {
+	const text = "cluster controllers=1 routers=1\nstandalone\nservice web on rtr1\nseed 1\n%s\n" +
+		"1s lag ctl1 by=4s950ms for=14m\n1s toggle web on rtr1 every=5s until=11s\nsettle 1s"
+	for revision, want := range map[string][]string{"model 6": {"no-storm", "no-stuck"}, "model 7": nil} {
+		check.Equal(t, revision, runTextWith(t, "ideal", fmt.Sprintf(text, revision)).Violated(), want)
+	}
+}
+
+// ctl2 has the entry that removes ctl1, but forgets in its restart that this is committed.
+func TestLastVoterIsElectedWithoutHearingOfTheCommit(t *testing.T) {
+	const text = "cluster controllers=2 routers=1\nservice web on rtr1\nseed 1\n%s\n1s elect ctl1\n" +
+		"20s lag ctl2 by=5s for=3s\n20s leave ctl1\n21s restart controllers down=15s\n1m host db on rtr1\nsettle 45m"
+	for revision, creates := range map[string]uint64{"model 6": 1, "model 7": 2} {
+		check.Equal(t, revision, runTextWith(t, "ziti-fixed", fmt.Sprintf(text, revision)).Report.Creates, creates)
+	}
+}
+
+// A map has no order, so one create that cannot be sent does not always come before the other.
+func TestOneStuckCreateHoldsUpAnotherOnlyForSeconds(t *testing.T) {
+	const text = threeControllers + "sdk old via rtr1 legacy=ctl3 client=ziti-sdk-c\nsdk web via rtr1 client=ziti-sdk-c\n" +
+		"seed 1\n1s elect ctl1\n1m crash ctl3 for=10m\n1m1s rebind sdk1\n8m rebind sdk2\nsettle 45m"
+	check.Equal(t, "violated", runTextWith(t, "ziti-2.1.0-pre4", text).Violated(), nil)
 }

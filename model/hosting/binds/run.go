@@ -123,19 +123,33 @@ func (r *registry) addToDeleteSet(t *terminator) {
 
 // evaluateEstablish sends a create request for each terminator that waits for one, until the rate limiter or the
 // channel's queue is full. OpenZiti iterates over a Go map, in random order. The model shuffles only if there are
-// more terminators than the queue holds, and otherwise uses the order of ids.
+// more terminators than the queue holds, or if they need different controllers, and otherwise uses the order of ids.
+//
+// A create that cannot be sent holds up those for other controllers too (S83). The fix passes over only those that need
+// the same one.
 func (r *registry) evaluateEstablish() {
 	order := slices.Clone(r.establishSet)
-	shuffle := int64(len(order)) > r.env.Params().SendQueue
+	isMixed := slices.ContainsFunc(order, func(t *terminator) bool { return r.issuerFor(t) != r.issuerFor(order[0]) })
+	shuffle := int64(len(order)) > r.env.Params().SendQueue || isMixed && !optional.UpToRevision6(r.env)
+	var failed []sim.NodeID
 	for i := range order {
 		// One step of a Fisher-Yates shuffle, so that an early return uses no further random numbers.
 		if n := len(order) - i; shuffle && n > 1 {
 			j := i + int(r.env.Draw().Below(uint64(n)))
 			order[i], order[j] = order[j], order[i]
 		}
-		if !r.sendCreate(order[i]) {
+		issuer := r.issuerFor(order[i])
+		if slices.Contains(failed, issuer) {
+			continue
+		}
+		goesOn := r.sendCreate(order[i])
+		if goesOn {
+			continue
+		}
+		if !isMixed || r.env.Limiter().Full() || !r.applies(fixPassOverUnsent) {
 			return
 		}
+		failed = append(failed, issuer)
 	}
 }
 
@@ -244,6 +258,14 @@ func (r *registry) chooseController(t *terminator) sim.NodeID {
 func (r *registry) needsIssuer(t *terminator) bool {
 	issuer := t.Session.Issuer()
 	return issuer != t.Host && issuer != 0 && !r.has(bugIgnoresSessionIssuer)
+}
+
+// issuerFor returns the only controller that may be asked about t, or 0 if any will do.
+func (r *registry) issuerFor(t *terminator) sim.NodeID {
+	if r.needsIssuer(t) {
+		return t.Session.Issuer()
+	}
+	return 0
 }
 
 func (r *registry) dequeue(t *terminator) {

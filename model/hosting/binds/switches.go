@@ -43,6 +43,7 @@ const (
 	fixTakeoverBringsValues model.Suspect = 74
 	fixReportRowValues      model.Suspect = 78
 	fixForgetLostCreate     model.Suspect = 79
+	fixPassOverUnsent       model.Suspect = 83
 )
 
 func (r *registry) has(s model.Switch) bool { return core.On(r.env, s) }

@@ -1373,6 +1373,27 @@ bugs:
     upstream:
       - ziti-sdk-c#216 and sdk-golang#159 added such timeouts. A search of the issues found no report for ziti-sdk-jvm.
 
+  - name: S83
+    title: Creates that need a missing controller hold up those of other programs
+    symptom: >-
+      A program waits for its terminator although a leader is connected, on average a second for each terminator that is
+      stuck. The router logs `error establishing terminator` once a second, for other terminators.
+    preconditions:
+      - Many programs on one router have legacy sessions, whose creates go only to the controller that has issued them.
+      - That controller is down or cut off while their terminators wait to be created, or to be confirmed again.
+    source:
+      - at: ziti/router/state/token.go:169-172
+        what: The create of a legacy session goes to its issuer, and any other to the leader.
+      - at: ziti/router/xgress_edge/hosted.go:219-224
+        what: The first create that cannot be sent ends the pass over all that wait, whichever controller they need.
+      - at: ziti/router/xgress_edge/hosted.go:165-166
+        what: The next pass comes a second later, in the random order of a map.
+    scenario: scenarios/suspects/S83-held-up-create.txt
+    shows: reachable
+    fix: After a failed send, pass over the terminators that need the same controller, and go on with the others.
+    upstream:
+      - A search of the issues found no report of this.
+
   # These were found by running OpenZiti's own code in virtual time. Their scenarios have the steps and the fixes.
 
   - name: no-controllers
