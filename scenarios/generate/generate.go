@@ -50,7 +50,8 @@ func (c *Config) allows(verb string) bool {
 // A generator writes the text of one scenario.
 type generator struct {
 	Config
-	rng sim.Stream
+	rng     sim.Stream
+	weights *weights
 
 	members, spares, routers, services, programs int
 	hosts                                        []host
@@ -72,7 +73,8 @@ type timedLine struct {
 // that controllers have to answer from stale state. Faults overlap, and some directives may have no effect. The
 // fault-free end of the run (the settle phase) is long enough for every release.
 func Plan(seed sim.Seed, config Config) *plan.Plan {
-	g := &generator{Config: config.withDefaults(), rng: cmp.Or(config.Cluster, seed).Stream("header")}
+	g := &generator{Config: config.withDefaults(), weights: newWeights()}
+	g.rng = cmp.Or(config.Cluster, seed).Stream("header")
 	g.addNodes()
 	g.rng = seed.Stream("timeline")
 	g.addHeader("seed %s", seed)
@@ -143,4 +145,4 @@ func (c choice[T]) draw(rng *sim.Stream) T {
 // A percentage is the probability of something that happens or not.
 type percentage uint64
 
-func (p *percentage) draw(rng *sim.Stream) bool { return rng.Chance(uint64(*p), 100) }
+func (p percentage) draw(rng *sim.Stream) bool { return rng.Chance(uint64(p), 100) }

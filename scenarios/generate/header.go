@@ -23,7 +23,7 @@ const maxRows = 2000
 
 // addNodes draws the controllers, the routers and the hosts.
 func (g *generator) addNodes() {
-	rng, w := &g.rng, &weights
+	rng, w := &g.rng, g.weights
 	g.members, g.routers = min(g.Controllers, w.controllers.draw(rng)), min(g.Routers, w.routers.draw(rng))
 	g.spares = min(g.Controllers-g.members, w.spares.draw(rng))
 	hosts := w.hosts.draw(rng)
@@ -55,7 +55,7 @@ func (g *generator) addNodes() {
 
 // addHosts adds n hosts of one service. Each begins with another of the routers.
 func (g *generator) addHosts(n, routers int) {
-	rng, w := &g.rng, &weights
+	rng, w := &g.rng, g.weights
 	var onRouters, programs []string
 	for i := range n {
 		h := host{service: "web", name: routerName(i % routers)}
@@ -94,7 +94,7 @@ func unlessOne(key string, n int) string {
 
 // addSettings draws the lines of the header that declare no node.
 func (g *generator) addSettings() {
-	rng, w := &g.rng, &weights
+	rng, w := &g.rng, g.weights
 	params, isSet := model.DefaultParams(), map[string]bool{}
 	set := func(name, value string) {
 		next := params
@@ -114,7 +114,7 @@ func (g *generator) addSettings() {
 		set("raft-lease", p.RaftLease.String())
 	}
 	for range w.settings.draw(rng) {
-		set(drawSetting(rng))
+		set(g.drawSetting())
 	}
 	if g.Depth > 0 || w.shuffle.draw(rng) {
 		g.addHeader("shuffle")
@@ -136,7 +136,7 @@ func closesHealthyChannels(p *model.Params) bool {
 
 // addLatencies draws the latencies of the links. It returns the longest time of a message between controllers.
 func (g *generator) addLatencies(set func(name, value string)) sim.Duration {
-	rng, w := &g.rng, &weights
+	rng, w := &g.rng, g.weights
 	if g.hasPriorities() {
 		set("jitter", "0s")
 		return g.addPriorities()
@@ -192,9 +192,10 @@ func (g *generator) directedLinks() (links []string) {
 // drawSetting sets one parameter to half or twice its default, or above a zero. A count may also become one, so that a
 // small cluster reaches the limits that a large one does. The limits of the checks are no parameters of the system, and
 // stay as they are.
-func drawSetting(rng *sim.Stream) (name, value string) {
+func (g *generator) drawSetting() (name, value string) {
+	rng := &g.rng
 	params := model.DefaultParams()
-	isCount := weights.settingIsCount.draw(rng)
+	isCount := g.weights.settingIsCount.draw(rng)
 	knob := oneOf(rng, slices.DeleteFunc(params.Knobs(), func(k model.Knob) bool {
 		_, err := strconv.Atoi(k.Value())
 		return k.Name == "reachable-within" || (err == nil) != isCount

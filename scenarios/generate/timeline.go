@@ -40,7 +40,7 @@ type round struct {
 
 // addTimeline draws the steps.
 func (g *generator) addTimeline() {
-	rng, w := &g.rng, &weights
+	rng, w := &g.rng, g.weights
 	start := g.drawTime(w.start)
 	if start > sim.Second { // The steps shall meet the periodic timers in any phase.
 		start += warmUp + rng.Between(0, 60)*sim.Second
@@ -83,7 +83,7 @@ const warmUp = 20 * sim.Second
 
 // addRound adds at most limit steps about a host, and returns their number.
 func (g *generator) addRound(h host, at sim.Duration, limit int) int {
-	rng, w := &g.rng, &weights
+	rng, w := &g.rng, g.weights
 	r := round{host: h, router: h.name, controller: controllerName(g.below(g.members))}
 	if h.routers != nil {
 		r.router = oneOf(rng, h.routers...)
@@ -115,8 +115,8 @@ func (g *generator) addRound(h host, at sim.Duration, limit int) int {
 func (g *generator) holdRequests(r round, at sim.Duration) {
 	const holding = harness.SilencesLink | harness.Delays | harness.RefusesWrites | harness.FreezesProcess
 	r.controller = plan.GroupControllers
-	if s, v := g.drawStep(r, weights.holdingPart.draw(&g.rng), holding); v != nil {
-		g.addStep(at, s, v, weights.holdingSpan)
+	if s, v := g.drawStep(r, g.weights.holdingPart.draw(&g.rng), holding); v != nil {
+		g.addStep(at, s, v, g.weights.holdingSpan)
 	}
 }
 
@@ -127,7 +127,7 @@ func (g *generator) drawStep(r round, p part, effects harness.Effects) (steps.St
 		p = ofTerminator
 	}
 	for range 100 {
-		v := verbsByPart()[p].draw(&g.rng)
+		v := g.weights.verbs[p].draw(&g.rng)
 		if !g.allows(v.Usage.Verb()) || effects != 0 && v.Effects&effects == 0 {
 			continue
 		}
@@ -141,7 +141,7 @@ func (g *generator) drawStep(r round, p part, effects harness.Effects) (steps.St
 
 // drawTargets draws the nodes for one step. Mostly they are those of its round.
 func (g *generator) drawTargets(r round, v *steps.Verb) *steps.Targets {
-	rng, w := &g.rng, &weights
+	rng, w := &g.rng, g.weights
 	other := controllerName(g.below(g.members))
 	t := &steps.Targets{
 		Controllers: []string{r.controller}, Routers: []string{r.router}, All: w.allForms.draw(rng),
@@ -174,7 +174,7 @@ func (g *generator) drawTargets(r round, v *steps.Verb) *steps.Targets {
 
 // addStep gives a step its numbers, and perhaps a later step that undoes it.
 func (g *generator) addStep(at sim.Duration, s steps.Step, v *steps.Verb, span choice[scale]) {
-	rng, w := &g.rng, &weights
+	rng, w := &g.rng, g.weights
 	t := steps.StandardTiming()
 	t.Span, t.Delay = max(g.drawTime(span), sim.Millisecond), max(g.drawTime(w.delay), 100*sim.Millisecond)
 	t.Count, t.Factor = 1+g.below(3), oneOf(rng, t.Factor/10, t.Factor)
@@ -222,7 +222,7 @@ func (g *generator) addUpgrade(at sim.Duration) {
 	if g.spares > 0 || g.hasTwin { // Those would stay as they are, and controllers of mixed releases refuse all writes.
 		return
 	}
-	gap := sim.Second + g.drawTime(weights.span)
+	gap := sim.Second + g.drawTime(g.weights.span)
 	for i := range g.members {
 		g.addAt(at+sim.Duration(i)*gap, "upgrade %s %s", controllerName(i), model.Newest().Name)
 	}

@@ -60,7 +60,7 @@ var (
 			"gyre/internal/zitibase/ledger", "gyre/internal/zitibase/outage", "gyre/internal/zitibase/steering", "gyre/internal/messageclass",
 			"gyre/internal/zitibase/facts"},
 		"scenarios/generate": {"gyre/sim", "gyre/model", "gyre/checker/...", "gyre/internal/harness",
-			"gyre/internal/zitibase/cluster", "gyre/scenarios/plan"},
+			"gyre/internal/zitibase/cluster", "gyre/internal/zitibase/steps", "gyre/scenarios/plan"},
 		"scenarios/shrink": {"gyre/sim", "gyre/checker", "gyre/checker/verdict", "gyre/model", "gyre/internal/harness", "gyre/scenarios/plan", "gyre/scenarios/play",
 			"gyre/internal/zitibase/steering"},
 		"scenarios/corpusfile": {"gyre/model", "gyre/checker/...", "gyre/scenarios/plan", "gyre/scenarios/play",

@@ -48,8 +48,8 @@ func TestAgreesWithLedger(t *testing.T) {
 			p := generate.Plan(seed+1, generate.Config{Controllers: 3, Routers: 3, Services: 5, OneRelease: true,
 				Settle: a.Release})
 			if seed == 0 { // A delete is applied when its service is back, which is rare in generated scenarios.
-				p = plantest.Parse(t, "cluster controllers=3 routers=1\nservice web on rtr1\nset latency=50ms\n"+
-					"1m toggle web on rtr1 every=250ms until=1m20s\nsettle 1m\n")
+				p = plantest.Parse(t, "cluster controllers=3 routers=1\nservice web on rtr1\n"+
+					"1m retire web on rtr1\n1m5ms host web on rtr1\n2m retire web on rtr1\n2m30ms host web on rtr1\nsettle 1m\n")
 			}
 			w := &recorder{names: p.Names(), terminators: map[model.TermID]string{}, generations: map[model.TermID]uint64{}}
 			both := &pair{recorder: w, t: t, log: ledger.New()}
