@@ -132,3 +132,14 @@ func TestOneStuckCreateHoldsUpAnotherOnlyForSeconds(t *testing.T) {
 		"seed 1\n1s elect ctl1\n1m crash ctl3 for=10m\n1m1s rebind sdk1\n8m rebind sdk2\nsettle 45m"
 	check.Equal(t, "violated", runTextWith(t, "ziti-2.1.0-pre4", text).Violated(), nil)
 }
+
+// Only ctl2 has the entry that removes ctl3, and ctl1, which has not heard that it has left, can win with ctl3's vote.
+func TestLastVoterDoesNotCommitWhatTheOtherLacks(t *testing.T) {
+	const text = threeControllers + "service web on rtr1\nseed %d\n1s elect ctl2\n10s leave ctl1\n10s600ms leave ctl3\n" +
+		"10s600ms elect ctl3\n1m settle 1s"
+	for seed := 1; seed <= 30; seed++ {
+		if o := runTextWith(t, "ziti-fixed", fmt.Sprintf(text, seed)); o.Fault != nil {
+			t.Errorf("seed %d: %s", seed, o.Fault.Text)
+		}
+	}
+}

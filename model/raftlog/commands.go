@@ -124,6 +124,9 @@ func (l *replica) removesLastVoter(c confChange) bool {
 	return (!c.join || c.learner) && len(voters) == 1 && voters[0] == uint64(c.node)
 }
 
+// resignation is the context of a change by which a leader removes or demotes itself.
+const resignation = "resignation"
+
 // maybeProposeConfChange proposes the next queued membership change, and reports whether it did. Raft allows one
 // change at a time, so it waits until the previous one is applied. It drops changes that would leave no voter.
 func (l *replica) maybeProposeConfChange() bool {
@@ -141,9 +144,11 @@ func (l *replica) maybeProposeConfChange() bool {
 			kind = raftpb.ConfChangeAddNode
 		}
 		id := uint64(change.node)
-		err := l.engine.ProposeConfChange(&raftpb.ConfChangeV2{
-			Changes: []*raftpb.ConfChangeSingle{{Type: kind.Enum(), NodeId: &id}},
-		})
+		proposed := &raftpb.ConfChangeV2{Changes: []*raftpb.ConfChangeSingle{{Type: kind.Enum(), NodeId: &id}}}
+		if change.node == l.self && kind != raftpb.ConfChangeAddNode && !l.cfg.UpToRevision6 {
+			proposed.Context = []byte(resignation)
+		}
+		err := l.engine.ProposeConfChange(proposed)
 		sim.Assert(err == nil, "raft: membership change refused: %v", err)
 		l.drainReady()
 		l.pendingConfIndex = l.disk.last()

@@ -126,10 +126,10 @@ func (l *replica) maybeCampaign() bool {
 	return true
 }
 
-// commitRemovalOfOtherVoter handles one of two voters that has missed its leader, and whose log takes the other's vote
-// away. In hashicorp/raft a change of membership counts from when it is appended, so this member can win alone. The
-// engine waits for the commit, of which the other may never tell once it has left. So it is told here. That is safe,
-// because nobody can be elected without this member's vote, and so without its entries.
+// commitRemovalOfOtherVoter handles one of two voters that has missed its leader, and in whose log the other has
+// given up its own vote. In hashicorp/raft a change of membership counts from when it is appended, so this member can
+// win alone. The engine waits for the commit, of which the other may never tell once it has left. So it is told here.
+// That is safe, because both voters have the entry.
 func (l *replica) commitRemovalOfOtherVoter() {
 	voters, self := l.disk.conf.voters, uint64(l.self)
 	if l.cfg.UpToRevision6 || len(voters) != 2 || !l.isVoter(self) {
@@ -140,9 +140,9 @@ func (l *replica) commitRemovalOfOtherVoter() {
 	if i < 0 || entries[i].GetIndex() <= l.committed {
 		return
 	}
-	change := decodeConfChange(entries[i]).GetChanges()[0]
-	other, term, index := change.GetNodeId(), l.term, entries[i].GetIndex()
-	if change.GetType() == raftpb.ConfChangeAddNode || other == self || !l.isVoter(other) {
+	change := decodeConfChange(entries[i])
+	other, term, index := change.GetChanges()[0].GetNodeId(), l.term, entries[i].GetIndex()
+	if string(change.GetContext()) != resignation || other == self {
 		return
 	}
 	_ = l.engine.Step(&raftpb.Message{Type: raftpb.MsgHeartbeat.Enum(), From: &other, Term: &term, Commit: &index})
