@@ -63,6 +63,9 @@ func TestOverlappingFaultsRaiseNoFalseAlarm(t *testing.T) {
 		"the operator hears of a success only after its timeout": "cluster controllers=1 routers=2\nservices 3 on rtr1\n" +
 			"sdk web via rtr1 client=sdk-golang\nsdk web via rtr2 client=sdk-golang\nseed 1\nset latency=400ms\n" +
 			"set jitter=400ms\n0s lag ctl1 by=3s700ms for=10m\n0s restart ctl1 down=59s\n0s tunneler-off rtr1",
+		"the operator has many writes for a slow leader": "cluster controllers=1 routers=1\nstandalone\n" +
+			"service web on rtr1\nservices 9 on rtr1\nseed 1400634\n5s lag ctl1 by=4s for=15m\n5s tunneler-off rtr1\n" +
+			"5s tunneler-on rtr1",
 		"a follower refuses the dials of a slow leader": threeControllers +
 			"sdk web via rtr1 legacy=ctl2 client=ziti-tunnel\nseed 3\n1s elect ctl3\n5s lag controllers by=1s for=10m\n" +
 			"5s half-open ctl3->ctl2",

@@ -207,8 +207,8 @@ func (c *controller) peerDown(node sim.NodeID, conn sim.ConnID) {
 	c.recordPeerState()
 }
 
-// backoffAfterRefusal returns the next wait after a connection that the peer has closed at once. That counts as a failed
-// dial, for raft and since ba809e4d2 for the dialer of the mesh (connectionLost in peer_dial_state.go).
+// backoffAfterRefusal returns the next wait after a connection that the peer has closed at once. That counts as a
+// failed dial, for raft and since ba809e4d2 for the dialer of the mesh (connectionLost in peer_dial_state.go).
 func (c *controller) backoffAfterRefusal(last sim.Duration) sim.Duration {
 	if c.release <= model.Ziti180 {
 		return min(max(2*last, c.params.DialFirst), c.meshBackoffMax())

@@ -163,7 +163,7 @@ func (c *Cluster) checkTimeout(op sim.OpID) {
 		return
 	}
 	restarted := c.Life(q.node) != q.bootCount
-	lost := !c.Up(q.node) || restarted || c.Now().Sub(q.sentAt) >= ReplyPatience
+	lost := !c.Up(q.node) || restarted || c.Now().Sub(q.sentAt) >= ReplyPatience && !c.awaitsLeader(q)
 	if lost {
 		q.requests[0].lost = append(q.requests[0].lost, op)
 		c.operator.late[op] = q
@@ -172,6 +172,13 @@ func (c *Cluster) checkTimeout(op sim.OpID) {
 	}
 	c.operator.waiting[op] = q
 	c.Timeline.Add(c.Now().Add(retryEvery), func() { c.checkTimeout(op) })
+}
+
+// awaitsLeader reports whether the operator goes on waiting for a slow leader. That still has the request, so to repeat
+// it would only put the leader further behind.
+func (c *Cluster) awaitsLeader(q *queue) bool {
+	hasPatience := c.Now().Sub(q.requests[0].queuedAt) <= q.requests[0].patience
+	return hasPatience && q.node == c.Leader() && !c.Paused(q.node) && !c.config.UpToRevision6
 }
 
 // handleReply handles the reply to an operation. After success or a permanent refusal the operator moves on to its
