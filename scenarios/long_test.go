@@ -6,8 +6,8 @@ import (
 	"gyre/sim"
 )
 
-// longScenario returns a small scenario whose faults and pauses last for minutes, and often longer than the deadlines of
-// the checker. So it shows what a cluster does while a fault stays in force.
+// longScenario returns a small scenario whose faults and pauses last for minutes, and often longer than the deadlines
+// of the checker. So it shows what a cluster does while a fault stays in force.
 func longScenario(seed sim.Seed, c generate.Config) *plan.Plan {
 	rng := seed.Stream("long")
 	c.Controllers, c.Routers, c.Services, c.Cards = 5, 2, 2, 4

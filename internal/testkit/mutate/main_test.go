@@ -83,7 +83,9 @@ func TestCommandCatchesAMutantWithAFindingOrACrash(t *testing.T) {
 	if err := measure(t.Context(), &out, smallRepository(t), o); err != nil {
 		t.Fatal(err)
 	}
-	for _, want := range []string{"n <= 1\n    caught by a finding\n", "n <= 4\n    caught by a crash\n", "caught 2 of 5"} {
+	for _, want := range []string{
+		"n <= 1\n    caught by a finding\n", "n <= 4\n    caught by a crash\n", "caught 2 of 5",
+	} {
 		if !strings.Contains(out.String(), want) {
 			t.Errorf("missing %q in:\n%s", want, &out)
 		}

@@ -62,6 +62,7 @@ func TestPassingRunWithManySkippedStepsIsPrinted(t *testing.T) {
 		runs := []play.Options{{Algorithm: plantest.Algorithm(t, "reference")}}
 		check.Must(t, r.Execute(runs, 1, func([]play.Options) func() { return func() {} }))
 		_ = r.Print(nil) // Its error is the exit code.
-		check.Equal(t, "it names a skipped step in:\n"+text.String(), strings.Contains(text.String(), "lookup db"), skipped > 0)
+		isNamed := strings.Contains(text.String(), "lookup db")
+		check.Equal(t, "it names a skipped step in:\n"+text.String(), isNamed, skipped > 0)
 	}
 }
