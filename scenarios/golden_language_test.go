@@ -39,7 +39,7 @@ func TestParserMatchesGoldenResults(t *testing.T) {
 
 // goldenDrops hashes a scenario without some of its nodes. That renumbers the others in every line that names them.
 func goldenDrops(t *testing.T, words []string, _ sim.Seed) string {
-	p, err := goldenPlan(words[0])
+	p, err := goldenPlan(words[0], model.Newest())
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -168,14 +168,17 @@ func goldenConfigs() map[string]generate.Config {
 	}
 }
 
-// goldenPlan returns the scenario that a word names: CONFIG:SEED is generated, a path is a file of the repository,
-// and anything else is built in.
-func goldenPlan(word string) (*plan.Plan, error) {
+// goldenPlan returns the scenario that a word names: CONFIG:SEED is generated so that the algorithm can run it, a path
+// is a file of the repository, and anything else is built in.
+func goldenPlan(word string, a model.Algorithm) (*plan.Plan, error) {
 	if config, number, ok := strings.Cut(word, ":"); ok {
 		seed, err := strconv.ParseUint(number, 10, 64)
 		c, known := goldenConfigs()[config]
 		if err != nil || !known {
 			return nil, fmt.Errorf("bad generated scenario %q", word)
+		}
+		if a.Release >= model.Reference {
+			c.SDKs, c.OneRelease = false, true
 		}
 		return generate.Plan(sim.Seed(seed), c), nil
 	}
@@ -199,13 +202,13 @@ func goldenPlan(word string) (*plan.Plan, error) {
 // goldenOptions returns the scenario and the options for the words SCENARIO ALGORITHM MODE [SETTING...]. The algorithm
 // may be a version of OpenZiti. A generated scenario for ziti-gossip gets random answers to the design questions.
 func goldenOptions(words []string) (*plan.Plan, play.Options, error) {
-	p, err := goldenPlan(words[0])
-	if err != nil {
-		return nil, play.Options{}, err
-	}
 	a, ok := model.LookupAlgorithm(words[1])
 	if !ok {
 		a, _, _ = model.ForVersion(words[1])
+	}
+	p, err := goldenPlan(words[0], a)
+	if err != nil {
+		return nil, play.Options{}, err
 	}
 	if a.Release == model.ZitiGossip && strings.Contains(words[0], ":") {
 		p = generate.Choose(p, p.Seed)
