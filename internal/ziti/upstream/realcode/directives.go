@@ -48,8 +48,11 @@ func directiveHandlers() map[string]directiveHandler {
 		"break", "half-open", "wipe"} {
 		handlers[verb] = directiveHandler{translate: (*translator).addFault}
 	}
-	for _, verb := range []string{"listen", "unlisten", "rebind"} {
+	for _, verb := range []string{"listen", "unlisten", "rebind", "rekey"} {
 		handlers[verb] = directiveHandler{unsupported: "there are no processes with an SDK"}
+	}
+	for _, verb := range []string{"cost", "precedence", "drain"} {
+		handlers[verb] = directiveHandler{unsupported: "the values of real terminators are not changed"}
 	}
 	return handlers
 }

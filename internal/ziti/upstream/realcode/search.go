@@ -72,6 +72,7 @@ const seedsPerCluster = 20
 // generatePlan generates the scenario of a seed, without the directives and settings that only the model supports.
 func (s *Search) generatePlan(seed sim.Seed) *plan.Plan {
 	config := generatorConfig
+	config.Without = []string{"standalone"}
 	for verb, handler := range directiveHandlers() {
 		if handler.unsupported != "" {
 			config.Without = append(config.Without, verb)
