@@ -31,7 +31,10 @@ func TestGeneratedScenarioHasTheVerdictOfGyreFuzz(t *testing.T) {
 		s, err := newScenarioSearch(Scenario{Version: version})
 		check.Must(t, err)
 		s.Plans = generate.Config{Controllers: 3, Routers: 2, Services: 3, Cards: 10, SDKs: s.Plans.SDKs, OneRelease: true}
+		mayHaveSDKs := s.Plans.SDKs
 		for seed := range sim.Seed(40) {
+			// A campaign allows programs in half of its seeds, so that the reference can run the others.
+			s.Plans.SDKs = mayHaveSDKs && new((seed+1).Stream("kind")).Chance(1, 2)
 			inFuzz, ok := verdictOfFuzz(t, s, seed+1)
 			if !ok {
 				continue
@@ -63,7 +66,7 @@ func verdictOfTest(s *search, seed sim.Seed) (v searchVerdict) {
 	return v
 }
 
-// verdictOfFuzz reports false if the campaign has run another scenario, since only it upgrades clusters.
+// verdictOfFuzz reports false if the campaign has run another scenario, since only it mixes releases.
 func verdictOfFuzz(t *testing.T, s *search, seed sim.Seed) (v searchVerdict, ok bool) {
 	r, err := fuzz.Run(t.Context(), fuzz.Config{
 		Algorithms: []model.Algorithm{s.options.Algorithm}, Strategy: "uniform", Generate: s.Plans,
@@ -77,5 +80,5 @@ func verdictOfFuzz(t *testing.T, s *search, seed sim.Seed) (v searchVerdict, ok 
 	v = searchVerdict{r.Events, len(r.Findings) > 0, r.Unresolved > 0, strings.Join(known, ", ")}
 	upgrading := s.Plans
 	upgrading.OneRelease = false
-	return v, generate.Plan(seed, upgrading).String() == generate.Plan(seed, s.Plans).String()
+	return v, r.Kinds["mixed"] == 0 && generate.Plan(seed, upgrading).String() == generate.Plan(seed, s.Plans).String()
 }
