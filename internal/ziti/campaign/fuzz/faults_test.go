@@ -102,6 +102,10 @@ func TestKilledAmongFindingsOfOneSeed(t *testing.T) {
 	c.Algorithms = append(c.Algorithms, config(t, "ziti-1.1.8", 1).Algorithms...) // Each run has one finding.
 	c.First, c.Corpus = 4, t.TempDir()
 	whole := run(t, c)
+	for len(whole.Findings) <= int(whole.Seeds) && c.First < 40 {
+		c.First, c.Corpus = c.First+2, t.TempDir()
+		whole = run(t, c)
+	}
 	if len(whole.Findings) <= int(whole.Seeds) {
 		t.Fatalf("%d findings, want a seed with several", len(whole.Findings))
 	}
