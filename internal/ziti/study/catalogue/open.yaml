@@ -1368,7 +1368,7 @@ bugs:
       - at: ziti-sdk-jvm/ziti/src/main/kotlin/org/openziti/impl/ChannelImpl.kt:300-323
         what: The latency check awaits its reply without a timeout, so it never closes the channel.
     scenario: scenarios/suspects/S82-unanswered-probe.txt
-    shows: no-missing
+    shows: reachable
     fix: Give the probe a timeout, and close a channel over which nothing has come since, as the SDKs for Go and C do.
     upstream:
       - ziti-sdk-c#216 and sdk-golang#159 added such timeouts. A search of the issues found no report for ziti-sdk-jvm.
@@ -1381,6 +1381,9 @@ bugs:
     preconditions:
       - Many programs on one router have legacy sessions, whose creates go only to the controller that has issued them.
       - That controller is down or cut off while their terminators wait to be created, or to be confirmed again.
+      - >-
+        OpenZiti does not support legacy sessions in a cluster. A real router may close the connections of those programs
+        within a minute, which the model leaves out. So a real delay may be shorter than that of the scenario.
     source:
       - at: ziti/router/state/token.go:169-172
         what: The create of a legacy session goes to its issuer, and any other to the leader.
@@ -1389,7 +1392,7 @@ bugs:
       - at: ziti/router/xgress_edge/hosted.go:165-166
         what: The next pass comes a second later, in the random order of a map.
     scenario: scenarios/suspects/S83-held-up-create.txt
-    shows: reachable
+    not-shown: Its outage needs legacy sessions to stay connected in a cluster, which only the model allows.
     fix: After a failed send, pass over the terminators that need the same controller, and go on with the others.
     upstream:
       - A search of the issues found no report of this.
