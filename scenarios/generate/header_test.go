@@ -9,9 +9,9 @@ import (
 )
 
 func TestNoSettingsCloseAChannelBetweenTwoHeartbeats(t *testing.T) {
-	hasBoth := 0
+	hasBoth, weights := 0, newWeights()
 	for seed := range sim.Seed(30_000) {
-		g := &generator{rng: seed.Stream("plan"), members: 1, routers: 1}
+		g := &generator{rng: seed.Stream("plan"), weights: weights, members: 1, routers: 1}
 		g.addSettings()
 		text := strings.Join(g.header, "\n")
 		if strings.Contains(text, "close-silent") && strings.Contains(text, "heartbeat-every") {
