@@ -245,7 +245,7 @@ func TestUnexplainedOutageHasItsSymptomAsCause(t *testing.T) {
 // Behind slow controllers, the gap of two seconds that an edit leaves (S31) becomes an outage of over a minute. That bug is
 // not documented to cause outages.
 func TestFailureThatOnlyAnUnlistedFixRemovesIsKnownWithoutAName(t *testing.T) {
-	got := attribute(t, "ziti-2.1.0", "cluster controllers=2 routers=1\nservice web on rtr1\nseed 1\n"+
+	got := attribute(t, "ziti-2.1.0", "cluster controllers=2 routers=1\nservice web on rtr1\nseed 1\nmodel 6\n"+
 		"0s elect ctl2\n0s lag controllers by=4s for=5m\n0s touch web\n0s disconnect rtr1->ctl2\n"+
 		"0s touch-identity rtr1\nsettle 45m\n")
 	if got != "reachable=unnamed" {
