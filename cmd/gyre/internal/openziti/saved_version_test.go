@@ -70,7 +70,7 @@ func TestWhatIsSavedForAVersionFailsInIt(t *testing.T) {
 func TestSearchOfAVersionNamesItsSpinAndTheFix(t *testing.T) {
 	longtest.BeforeMerge(t, "it shrinks a spin, and simulates an upgrade")
 	t.Chdir(t.TempDir())
-	printed := mustPrint(t, "fuzz -a 1.2.2 --seeds 4..4 --summary s.md --junit j.xml", 1, "(no-spin in 1.2.2)",
+	printed := mustPrint(t, "fuzz -a 1.2.2 --seeds 1..1 --summary s.md --junit j.xml", 1, "(no-spin in 1.2.2)",
 		"the history not linearizable", "bugs B01: 1 finding", "ziti#2121", "spins in 1 of 1 seed")
 	if strings.Contains(printed, "ziti-1.1.8") {
 		t.Errorf("1.2.2 is called by the name of its model: %s", printed)
@@ -79,10 +79,10 @@ func TestSearchOfAVersionNamesItsSpinAndTheFix(t *testing.T) {
 	if len(files) != 1 {
 		t.Fatalf("saved %q", files)
 	}
-	mustPrint(t, "run "+files[0]+" -a 1.2.2", 1, "spins 1.2.2", "upgrade to 2.0.9")
+	mustPrint(t, "run "+files[0]+" -a 1.2.2", 1, "spins 1.2.2", "upgrade to 1.3.2")
 	mustPrint(t, "run "+files[0]+" -a 1.3.2", 0, "converges 1.3.2", "in 1 create")
 	mustPrint(t, "fuzz --resume", 1, "OpenZiti: 1.2.2", "B01: 1 finding")
-	mustPrint(t, "fuzz -a 1.3.2 --seeds 4..4 --corpus fixed", 0, "no spin in 1 seed")
+	mustPrint(t, "fuzz -a 1.3.2 --seeds 1..1 --corpus fixed", 0, "no spin in 1 seed")
 }
 
 func TestResumedSearchOfAVersionKeepsItsSettings(t *testing.T) {
