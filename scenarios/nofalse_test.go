@@ -69,7 +69,7 @@ func TestNoFalseAlarm(t *testing.T) {
 			t.Logf("%d seeds, %d events, %s\n%s", *alarmCount, events, time.Since(start).Round(time.Millisecond), d)
 			for _, p := range checker.Properties() {
 				t.Logf("%-16s had something to judge in %d", p.Name, judged[p.Name])
-				isOutOfReach := p.Name == "valid-delete" || p.Name == "same-values" // No generated scenario has updates.
+				isOutOfReach := p.Name == "valid-delete"
 				if judged[p.Name] == 0 && !isOutOfReach && *alarmCount >= 100 {
 					t.Errorf("%s: never had anything to judge", p.Name)
 				}

@@ -56,3 +56,13 @@ func TestExhaustiveSearchReportsABugThatHasNoName(t *testing.T) {
 	}
 	t.Error("no small scenario has shown the bug")
 }
+
+func TestDefaultSearchReachesThePairsAfterItsFirstSeeds(t *testing.T) {
+	longtest.BeforeMerge(t, "it lists the pairs")
+	c := timedConfig(t, 0)
+	check.Must(t, c.validate())
+	early, _, _ := c.exhaustiveShare(c.First + seedsBeforePairs - 1)
+	check.Equal(t, "algorithms of an early seed", len(early), 0)
+	algorithms, from, to := c.exhaustiveShare(c.First + seedsBeforePairs)
+	check.Equal(t, "algorithms, and the first share", [3]int{len(algorithms), from, to}, [3]int{1, 0, pairsPerSeed})
+}
