@@ -23,6 +23,7 @@ type Tracker struct {
 	withdrawn map[model.TermID]bool
 	undone    map[int32]bool // the places that have undone themselves
 	edits     edits
+	orders    dropOrders
 	// hostedSince has the step in which a router has begun to host each terminator that it hosts.
 	hostedSince map[model.TermID]uint64
 }
@@ -39,7 +40,7 @@ func New(m *Memory, v *view.View) *Tracker {
 	return &Tracker{
 		view: v, steps: steps{Memory: m, unbinds: map[bindKey]uint64{}},
 		withdrawn: map[model.TermID]bool{}, undone: map[int32]bool{},
-		edits: newEdits(), hostedSince: map[model.TermID]uint64{},
+		edits: newEdits(), orders: dropOrders{}, hostedSince: map[model.TermID]uint64{},
 	}
 }
 
@@ -73,6 +74,7 @@ func (c *Tracker) TimeOf(step uint64) (sim.Time, bool) {
 // Delivered handles a message that has arrived. A later delete can be traced back to the step in which a router first
 // learns that its create has succeeded.
 func (c *Tracker) Delivered(s sim.Stamp, in *sim.Input[model.Msg]) {
+	c.orders.delivered(s, in.Msg.Kind)
 	switch m := &in.Msg; {
 	case m.Kind == model.SDKBind:
 		c.edits.bindDelivered(s, bindMessage{bindKey{in.Conn, m.Req}, m.Kind})
@@ -103,7 +105,7 @@ func (c *Tracker) Sent(s sim.Stamp, e *sim.Effect[model.Msg]) {
 	case model.RemoveRequest:
 		for id := range history.Terms(m) {
 			if t := c.row(id); t != nil {
-				c.recordUndo(s, t, verdict.AskedRemove)
+				c.recordUndo(s, s.Step, t, verdict.AskedRemove)
 			}
 		}
 	}
@@ -155,7 +157,7 @@ func (c *Tracker) EntryChanging(s sim.Stamp, t *view.Term, note *model.Msg) {
 	hostedBefore, hostedNow := t.Live, note.State == model.Establishing || note.State == model.Established
 	stopsHosting, inDatabase := hostedBefore && !hostedNow, t.Row
 	if stopsHosting && inDatabase {
-		c.recordUndo(s, t, verdict.DroppedEntry) // This step is the decision to delete the row.
+		c.recordUndo(s, c.orders.causeOf(s, note.Code), t, verdict.DroppedEntry)
 	}
 	switch {
 	case hostedNow:
@@ -180,8 +182,8 @@ func (c *Tracker) followsEdit(s sim.Stamp, t *view.Term) bool {
 
 // recordUndo records that step s has decided to delete the database row of t, and in which way (by). Only the first
 // such decision counts. It also finds out whether the row's own create caused the decision, which is the mark of a
-// terminator that is created and deleted over and over.
-func (c *Tracker) recordUndo(s sim.Stamp, t *view.Term, by verdict.Decision) {
+// terminator that is created and deleted over and over. That walk begins at the step whose input s has acted on.
+func (c *Tracker) recordUndo(s sim.Stamp, inputStep uint64, t *view.Term, by verdict.Decision) {
 	history := c.Of(t)
 	if alreadyDecided := history.DecisionStep != 0; alreadyDecided {
 		return
@@ -192,7 +194,7 @@ func (c *Tracker) recordUndo(s sim.Stamp, t *view.Term, by verdict.Decision) {
 		delete(c.withdrawn, t.ID)
 		return // An edit or the program is the cause. The delete has merely waited for the answer to the create.
 	}
-	history.Causality = c.steps.traceToCreate(s.Step, t.ID, history)
+	history.Causality = c.steps.traceToCreate(inputStep, t.ID, history)
 	history.HasPendingEdit = c.hasPendingEdit(t.ID, t.Place)
 	// After an outside event, a path through a ticker counts only if the terminator has undone itself before.
 	if history.ViaTicker && c.DisturbedSinceCreate(t) && !c.undone[t.Place] {
@@ -223,7 +225,7 @@ func (c *Tracker) DeleteQueued(s sim.Stamp, id model.TermID) {
 	if t == nil {
 		return
 	}
-	c.recordUndo(s, t, verdict.QueuedDelete)
+	c.recordUndo(s, s.Step, t, verdict.QueuedDelete)
 	if history := c.Of(t); history.Queued.Step == 0 {
 		history.Queued = QueuedDelete{s.Step, s.At, s.Node}
 	}
