@@ -138,6 +138,8 @@ func TestIdealCatchesUp(t *testing.T) {
 			"0s leave ctl2\nsettle 10m\n",
 		"old state": "cluster controllers=2 routers=1\nseed 1\n\n0s lag ctl2 by=2m\n0s host web on rtr1\n" +
 			"10s restart ctl1\n5m50s settle 1s\n",
+		"end of a lag": "cluster controllers=2 routers=1\nservice web on rtr1\nseed 1326\n\n5s disconnect rtr1->leader\n" +
+			"5s lag ctl1 by=50s for=15m1s\n5s restart rtr1 down=16s\nsettle 30m\n",
 	} {
 		p, err := plan.Parse(name, "# story: as it was found.\n\n"+text)
 		if err != nil {

@@ -23,11 +23,14 @@ func (r *Run) PhaseOf(place int32) clock.Phase { return r.Clock.Phase(r.ScopeOf(
 // owesRestSince returns since when the terminators in s have had no reason to change. An obstacle can have new effects
 // at any time, unless the scenario has left it in force for the settle phase.
 func (r *Run) owesRestSince(s scope.Scope) sim.Time {
-	since := r.Clock.UndisturbedSince(s)
-	if r.Clock.Settled() {
-		return min(since, r.Clock.Latest())
+	switch since := r.Clock.UndisturbedSince(s); {
+	case !r.Clock.Settled():
+		return since
+	case since == sim.Never:
+		return r.Clock.Latest()
+	default: // A step that reaches no terminator can still restart the clock, as the end of a follower's lag does.
+		return min(since, max(r.Clock.Latest(), r.History.LastStep))
 	}
-	return since
 }
 
 // ReactionsOver reports whether the last outside event that reached a place is so long ago that nothing can be a
