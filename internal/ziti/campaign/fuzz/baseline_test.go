@@ -263,8 +263,8 @@ func TestRegressionIsPreexistingOnlyIfTheBaseHasItToo(t *testing.T) {
 }
 
 func TestReferenceSkipsWhatOnlyTheNewestReleaseCanRun(t *testing.T) {
-	longtest.BeforeMerge(t, "it generates a hundred scenarios")
-	c := config(t, model.Newest().Name, 100)
+	longtest.BeforeMerge(t, "it generates 300 scenarios, of which a few are upgrades")
+	c := config(t, model.Newest().Name, 300)
 	c.Algorithms = append(c.Algorithms, config(t, "reference", 0).Algorithms...)
 	c.runPlan = quick
 	r := run(t, c)
