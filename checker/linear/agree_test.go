@@ -40,6 +40,8 @@ type tape struct {
 	req     uint64
 	conn    sim.ConnID
 	history History
+
+	recorder *Recorder // the judge's own, for a registry
 }
 
 func (t *tape) stamp(node sim.NodeID) sim.Stamp {
@@ -82,6 +84,18 @@ func (t *tape) applied(ctl sim.NodeID, e *model.Entry) {
 	t.j.Applied(t.stamp(ctl), &m, t.log.Facts())
 }
 
+// update lets a controller apply an update of a terminator as the next entry.
+func (t *tape) update(ctl sim.NodeID, id model.TermID, exists bool) {
+	t.index++
+	e := model.Entry{Verb: model.UpdateTerm, Term: id, Service: web, Router: id.Router(), Origin: model.ByRouter, Source: ctl}
+	m := model.Msg{Kind: model.NoteApplied, Index: t.index, Code: model.NotFound, Body: &e}
+	if exists {
+		m.Code = model.OK
+	}
+	t.log.Apply(&m)
+	t.j.Applied(t.stamp(ctl), &m, t.log.Facts())
+}
+
 // asker is a router of a random history. It has one request at a time, always to the same controller.
 type asker struct {
 	node, ctl sim.NodeID
@@ -96,6 +110,7 @@ type asker struct {
 func registryHistory(rng *rand.Rand) *tape {
 	const clients = 4
 	t := &tape{log: ledger.New(), j: New(config(clients, clients))}
+	t.recorder = t.j.Record()
 	id := model.NewTermID(clients+1, 1, 1)
 	asks := make([]asker, clients)
 	for i := range asks {
@@ -108,6 +123,8 @@ func registryHistory(rng *rand.Rand) *tape {
 	for len(history.Ops) < ops {
 		a := &asks[rng.IntN(clients)]
 		switch {
+		case rng.IntN(8) == 0:
+			t.update(a.ctl, id, position&1 == 1)
 		case !a.busy:
 			a.op = Op{Client: a.node, Act: actCreate, Known: true, Code: model.OK}
 			kind := model.CreateRequest
@@ -183,6 +200,9 @@ func TestRegistryAgrees(t *testing.T) {
 		}
 		if got := x.history.Check(Ordered, Steps); got != want {
 			t.Fatalf("seed %d: the witness says %v, porcupine %v: %s\n%+v", seed, want, got, f.Text, x.history.Ops)
+		}
+		if got := x.recorder.Histories()[0].Check(Ordered, Steps); got != want {
+			t.Fatalf("seed %d: the witness says %v, porcupine %v for the recorded history", seed, want, got)
 		}
 		got := x.history.Check(Blind, Steps)
 		if got == Undecided || got == Illegal && want == Legal {

@@ -11,7 +11,8 @@
 // between request and reply, and "removed" or "not found" that it did not. If a controller already has the row, it may
 // answer a create without writing anything. That answer is right only if the row still exists according to the log.
 // The typical violation is a success from a stale copy: another controller has deleted the row and told the router,
-// but the controller that answers has not applied the delete yet.
+// but the controller that answers has not applied the delete yet. The answer to an update of a row is not an operation
+// here, so an answer that is stale only in comparison with it passes.
 //
 // # How the registry is judged
 //

@@ -237,13 +237,22 @@ func (r *Recorder) addInternalWrite(j *Judge, term *key, e *model.Entry, v verb)
 	h.Ops = append(h.Ops, op)
 }
 
-// addUpdate records a log entry that updates a terminator. It takes effect at the moment when it is first applied, and
-// its result says whether the row exists then.
+// addUpdate records a log entry that updates a terminator. It is called when it is first applied, and its result says
+// whether the row exists then.
+//
+// The answers to updates are not followed, so an update must not oblige a later read to see the row's last change. It
+// therefore never returns, unless another operation that has seen that change has returned already.
 func (r *Recorder) addUpdate(j *Judge, e *model.Entry, code model.Code) {
-	if h := r.term(e.Term); h != nil {
-		h.Ops = append(h.Ops, Op{Client: e.Source, Act: actUpdate, Known: true, Present: code == model.OK, Code: code,
-			Call: j.seq, Return: j.seq, CallAt: j.at})
+	h := r.term(e.Term)
+	if h == nil {
+		return
 	}
+	op := Op{Client: e.Source, Act: actUpdate, Known: true, Present: code == model.OK, Code: code,
+		Call: j.seq, Return: j.seq, CallAt: j.at}
+	if i, ok := j.keys.at[e.Term]; ok && j.keys.list[i].floor < j.keys.list[i].now {
+		op.Return = math.MaxInt64
+	}
+	h.Ops = append(h.Ops, op)
 }
 
 // returned marks, in the recorded history of terminator x, its latest write as having succeeded just now. It is for the
