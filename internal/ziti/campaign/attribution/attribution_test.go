@@ -390,6 +390,8 @@ func TestControllerThatLeavesWhileAProgramHosts(t *testing.T) {
 		{"the router repeats a create without its issuer", legacy + "30s disconnect rtr1->ctl1\n40s delete web on rtr1\n" +
 			"41s break rtr1<->controllers", "no-stuck=legacy-session"},
 		{"the issuer stays a member", legacy + "30s disconnect rtr1->ctl1\n1m restart sdk1", "no-missing=legacy-session"},
+		{"a group has the issuer", legacy + "30s disconnect rtr1->followers\n30s disconnect rtr1->leader\n" +
+			"30s connect rtr1->ctl2\n1m restart sdk1", "no-missing=legacy-session"},
 	} {
 		got := attribute(t, "ziti-2.1.0", "cluster controllers=3 routers=1\n"+c.scenario+"\nsettle 30m\n")
 		if !slices.Contains(strings.Fields(got), c.want) || strings.Contains(got+" ", "= ") {

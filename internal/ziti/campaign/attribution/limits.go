@@ -30,7 +30,8 @@ var limits = []Bug{{
 // reachedLimits returns the lifts of the limits that the scenario reaches.
 func (e *experiment) reachedLimits() (reached lifts) {
 	p, tested := e.failed.Plan, e.failed.Algorithm.Release
-	if slices.ContainsFunc(p.Steps, disconnectsIssuer(p)) {
+	mayForgetIssuer := func(d plan.Directive) bool { return disconnectsIssuer(p)(d) || reconnectIssuers(p, d) != nil }
+	if slices.ContainsFunc(p.Steps, mayForgetIssuer) {
 		reached |= legacySession
 	}
 	if slices.ContainsFunc(releaseNames(p), func(name *string) bool { return isOld(*name, tested) }) {
@@ -43,7 +44,11 @@ func (e *experiment) reachedLimits() (reached lifts) {
 func (l lifts) apply(p *plan.Plan, algorithm model.Algorithm) *plan.Plan {
 	p, tested := p.Clone(), algorithm.Release
 	if l&legacySession != 0 {
-		p.Steps = slices.DeleteFunc(p.Steps, disconnectsIssuer(p))
+		var steps []plan.Directive
+		for _, d := range slices.DeleteFunc(p.Steps, disconnectsIssuer(p)) {
+			steps = append(append(steps, d), reconnectIssuers(p, d)...)
+		}
+		p.Steps = steps
 	}
 	if l&oldNodes != 0 {
 		p.Versions = slices.DeleteFunc(p.Versions, func(v plan.Version) bool { return isOld(v.Release, tested) })
@@ -92,4 +97,19 @@ func disconnectsIssuer(p *plan.Plan) func(plan.Directive) bool {
 		return slices.ContainsFunc(p.SDKs, func(programs plan.SDKs) bool { return programs.Legacy == link.To })
 	}
 	return func(d plan.Directive) bool { return d.Verb == "disconnect" && slices.ContainsFunc(d.Pairs, toIssuer) }
+}
+
+// reconnectIssuers returns the steps that give routers back the issuers of legacy sessions, if d disconnects them from
+// a group such as leader. Only the run tells whether the group has an issuer. If it has none, d must keep its effect.
+func reconnectIssuers(p *plan.Plan, d plan.Directive) (steps []plan.Directive) {
+	for _, link := range d.Pairs {
+		for _, programs := range p.SDKs {
+			if d.Verb == "disconnect" && plan.IsGroup(link.To) && programs.Legacy != "" {
+				link := link
+				link.To = programs.Legacy
+				steps = append(steps, plan.Directive{At: d.At, Verb: "connect", Pairs: []plan.Pair{link}})
+			}
+		}
+	}
+	return steps
 }
