@@ -9,6 +9,7 @@ import (
 
 	"gyre/internal/cli"
 	"gyre/internal/harness"
+	"gyre/internal/testkit/check"
 	"gyre/internal/ziti/testkit/plantest"
 	"gyre/internal/zitibase/survey"
 	"gyre/scenarios/corpusfile"
@@ -134,5 +135,14 @@ func TestResumeRestoresCoveragePool(t *testing.T) {
 	c.Resume = true
 	if again := run(t, c); digest(again) != digest(whole) || again.Resumed != 2*harness.Epoch+4 {
 		t.Errorf("%d resumed:\n%s\nwant\n%s", again.Resumed, digest(again), digest(whole))
+	}
+}
+
+func TestOnlyTheTwinsOfAUsersScenarioAreMutated(t *testing.T) {
+	withTwin := plantest.Parse(t, "cluster controllers=1 routers=2\nservice web on rtr1\ntwin rtr2 of rtr1\nsettle 1m\n")
+	for scenario, want := range map[*plan.Plan]int{nil: 0, withTwin: 1} {
+		s := newSubject(&Config{Scenario: scenario})
+		s.feedback.learn(0, &seedRecord{New: []int{1}}, withTwin)
+		check.Equal(t, "scenarios in the pool", len(s.feedback.pool), want)
 	}
 }

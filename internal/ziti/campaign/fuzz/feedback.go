@@ -15,6 +15,9 @@ import (
 type feedback struct {
 	coverage []survey.Coverage // by algorithm
 	pool     pool
+	// skipsTwins keeps the scenarios with twins out of the pool. The generator lets a twin run only while nothing else
+	// happens. A mutation may let it run at the start, when no controller can tell which process is the router.
+	skipsTwins bool
 
 	mutex sync.Mutex
 	pools map[uint64]pool // the pool that the seeds of an epoch see
@@ -57,7 +60,7 @@ func (f *feedback) restoreCoverage(added []int) {
 // begun the next epoch already, so the copy is for the one after that. What a seed mutates thus does not depend on how
 // far ahead the workers are.
 func (f *feedback) learn(n uint64, record *seedRecord, p *plan.Plan) {
-	if record.isWorthMutating() {
+	if record.isWorthMutating() && (p.Twins == nil || !f.skipsTwins) {
 		f.pool = append(f.pool, p)
 	}
 	if !endsEpoch(n) {

@@ -92,8 +92,10 @@ func newSubject(c *Config) *subject {
 			Coverage: make([]int, len(c.Algorithms)), runs: map[string]uint64{}, violated: map[[2]string]bool{},
 			Kinds: map[string]uint64{},
 		},
-		feedback: feedback{coverage: make([]survey.Coverage, len(c.Algorithms)), pools: map[uint64]pool{}},
-		entries:  map[string]corpus.File{}, causes: map[string]bool{}, undecided: map[sim.Seed]*seedRecord{},
+		feedback: feedback{
+			coverage: make([]survey.Coverage, len(c.Algorithms)), pools: map[uint64]pool{}, skipsTwins: c.Scenario == nil,
+		},
+		entries: map[string]corpus.File{}, causes: map[string]bool{}, undecided: map[sim.Seed]*seedRecord{},
 		recordedWith: map[string]listed{}, unnamed: map[string]string{},
 	}
 	s.groups.Key, s.groups.Lead = (*listed).Cause, s.leadOf
