@@ -92,7 +92,7 @@ func (s *subject) addFailures(r *runResult, runs *seedResult) (all []listed) {
 		}
 		s.reportDoubts(runs.seed, run)
 		if run.Disagreement != nil {
-			r.Halt, r.Problems = true, append(r.Problems, run.Problem("seed "+runs.seed.String(), run.outcome.Algorithm.Name))
+			r.Halt, r.Problems = true, append(r.Problems, s.config.checkersDisagree(runs.seed, run))
 		}
 		if len(run.violations) == 0 {
 			continue
