@@ -205,9 +205,10 @@ func (c *controller) handleSubscribe(m model.Msg) {
 		c.syncPushedModel(ch, history, routerLogIndex)
 		return
 	}
-	// An optional fix ignores a request that a newer one has overtaken.
+	// OpenZiti handles these requests in the order of their arrival (HandleReceive in subscribe_to_data_model.go starts no
+	// goroutine). Here they are tasks that can overtake each other, so an older one must not replace a newer one.
 	overtaken := history.sub.conn == ch.conn && m.Req < history.sub.id
-	if overtaken && c.has(model.MendOrder) {
+	if overtaken && (!c.cfg.UpToRevision6 || c.has(model.MendOrder)) {
 		return
 	}
 	history.sub = subscription{conn: ch.conn, id: m.Req, expiresAt: c.now.Add(c.params.LeaseTime),

@@ -44,7 +44,13 @@ func (r *registry) evaluateDelete() {
 // removeWaits reports whether t stays in the delete set, because of a recent request in flight (evaluateDeleteQueue,
 // 444999bc5). In ziti-2.1.0 it drops out of the set (S62).
 func (r *registry) removeWaits(t *terminator) bool {
-	return r.awaitsReply(t) && r.applies(fixRemoveWaitsForCreate)
+	if !r.awaitsReply(t) || !r.applies(fixRemoveWaitsForCreate) {
+		return false
+	}
+	if left := r.RemoveWaitLeft(t.lastAttempt); left > 0 {
+		r.pollBy(r.env.Now().Add(left))
+	}
+	return true
 }
 
 // prepareDelete reports whether t needs a remove request now: t is Deleting, no other terminator has taken its id,

@@ -2,6 +2,7 @@ package core
 
 import (
 	"gyre/model"
+	"gyre/model/internal/optional"
 	"gyre/sim"
 )
 
@@ -65,6 +66,16 @@ func (l *RunLoop[T]) RemoveDelay(repeatedAt sim.Time) sim.Duration {
 	return repeatedAt.Add(l.env.Params().RequestTimeout).Sub(l.env.Now())
 }
 
+// RemoveWaitLeft belongs to the fix for S34. A remove waits for the answer to a request that was sent at the given
+// time, and that answer may never come. It returns how soon the run loop has to wake to end the wait, or 0 without the
+// fix.
+func (l *RunLoop[T]) RemoveWaitLeft(sentAt sim.Time) sim.Duration {
+	if optional.UpToRevision6(l.env) || !Applies(l.env, fixCreateTimesOut) {
+		return 0
+	}
+	return sentAt.Add(l.env.Params().OperationGuard + sim.Millisecond).Sub(l.env.Now())
+}
+
 // TermsOf returns the ids in a remove request or in its reply.
 func TermsOf(m *model.Msg) []model.TermID {
 	if list, ok := m.Body.(*model.TermList); ok {
@@ -76,4 +87,5 @@ func TermsOf(m *model.Msg) []model.TermID {
 const (
 	fixSignalCongestion     model.Suspect = 27
 	fixWakeRemovesOnConnect model.Suspect = 30
+	fixCreateTimesOut       model.Suspect = 34
 )

@@ -63,9 +63,15 @@ func (r *registry) queueRemove(t *term, why model.Code) {
 }
 
 // removeWaits reports whether t stays in the delete set, because of a recent request in flight (evaluateDeleteQueue,
-// 444999bc5). No timer ends that wait, so without a reply it lasts until the loop wakes for another reason.
+// 444999bc5). OpenZiti has no timer for that wait, so without a reply it lasts until the loop wakes for another reason.
 func (r *registry) removeWaits(t *term) bool {
-	return r.awaitsReply(t) && r.applies(fixRemoveWaitsForCreate)
+	if !r.awaitsReply(t) || !r.applies(fixRemoveWaitsForCreate) {
+		return false
+	}
+	if left := r.RemoveWaitLeft(t.lastAttempt); left > 0 {
+		r.wakeIn(left)
+	}
+	return true
 }
 
 // prepareDelete reports whether a terminator that waits for deletion needs a remove request now. The answer is no

@@ -595,7 +595,7 @@ bugs:
       Give an ER/T a new service, and kill its only controller a second later. Start the controller again after a minute.
     fix: >-
       Repeat a create that has had no answer for fifteen seconds, and send no remove in the five seconds after that. Let
-      the leader drop such a copy while the first is still in its log.
+      the leader drop such a copy while the first is still in its log. Set a timer for a remove that waits for a create.
     drawback: >-
       A controller that is merely slow gets each create again every fifteen seconds, with the same terminator id. A copy
       that is more than five seconds slower than a remove brings the terminator back, until a validation finds it.
