@@ -51,7 +51,7 @@ func TestLogCheckAgreesWithSimulation(t *testing.T) {
 				t.Errorf("%s, seed %s, %s: %s: %s", p.Name, p.Seed, a.Name, f.Names, f.Text())
 			}
 			known := f.Verdict.Status == verdict.Violated && (f.Going || f.Verdict.Property == oscillation.OwnDelete)
-			if !f.Oscillates() && known && o.Report.Verdict(f.Verdict.Property).Status != verdict.Violated {
+			if !f.Oscillates() && known && !isWrongInRun(o, f.Verdict.Property) {
 				t.Errorf("%s, seed %s, %s: the log says that %s is violated: %s: %s", p.Name, p.Seed, a.Name, f.Verdict.Property,
 					f.Names, f.Text())
 			}
@@ -94,6 +94,7 @@ func TestLogCheckAgreesWithSimulation(t *testing.T) {
 	generated(202, plantest.Algorithm(t, "ziti-1.1.8")) // all terminators of a service are replaced at once
 	generated(802, plantest.Algorithm(t, "ziti-1.1.8")) // an operator takes a service away and deletes what is left
 	generated(720, plantest.Algorithm(t, "ziti-1.0.0")) // an operator edits policies while a terminator spins
+	generated(835, plantest.Algorithm(t, "ziti-2.1.0")) // an operator deletes the terminator of a disconnected router
 	all := append(model.Algorithms(), plantest.Algorithm(t, "ziti-2.1.0+B05+B06"),
 		plantest.Algorithm(t, "ziti-2.1.0+B29+B30"))
 	for seed := range longtest.OrAtNight(longtest.Or[sim.Seed](10, 100), 1000) {
@@ -103,6 +104,13 @@ func TestLogCheckAgreesWithSimulation(t *testing.T) {
 	if both < 3 {
 		t.Errorf("only %d runs oscillate: the test says little", both)
 	}
+}
+
+// isWrongInRun reports whether a run confirms what its log says about a property. The simulator does not judge the
+// terminators of routers that the scenario leaves without a channel. The log rightly shows those as missing.
+func isWrongInRun(o *play.Outcome, property string) bool {
+	status := o.Report.Verdict(property).Status
+	return status == verdict.Violated || property == "no-missing" && status == verdict.NotJudged
 }
 
 // proves reports whether the simulator proves a spin if the run is longer. A slow one takes hours, because the
