@@ -106,7 +106,8 @@ func isUnexpected(f *explanation.Failure) bool {
 		return true
 	}
 	a, _ := model.LookupAlgorithm(f.Algorithm)
-	return f.Bug == "" && a.Switches().Empty() && (a.Release.HasFixSwitches() || a.Release == model.Reference)
+	isUnmodified := a.Switches().Empty() || a.Name == model.Fixed().Name
+	return f.Bug == "" && isUnmodified && (a.Release.HasFixSwitches() || a.Release == model.Reference)
 }
 
 // testDirs has the directories outside the model whose Go files decide whether a run has failed.
