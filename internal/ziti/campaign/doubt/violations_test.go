@@ -24,7 +24,7 @@ func TestViolationThatDependsOnAGapIsNotKnown(t *testing.T) {
 		flagOff  = "10s tunneler-off rtr2\n20s restart rtr2\n40s tunneler-on rtr2\n"
 		proxy    = "set keep-alive=0s\n"
 
-		droppedDelete = "# test\ncluster controllers=2 routers=1\nseed 3\nconnect manual\n0s connect rtr1->ctl2\n" +
+		droppedDelete = "# test\ncluster controllers=2 routers=1\nseed 16\nconnect manual\n0s connect rtr1->ctl2\n" +
 			"0s allow web on rtr1\n5s bind web on rtr1\n5s40ms lag ctl1 by=5s\n5s40ms unbind web on rtr1\n" +
 			"5s540ms disconnect rtr1->ctl1\nsettle 20m\n"
 	)
