@@ -203,7 +203,15 @@ func TestOverviewHasTheCausesOfTheShards(t *testing.T) {
 func TestProblemKeepsItsNameReasonAndRemedy(t *testing.T) {
 	var c ci.Case
 	c.SetProblem(campaign.Problem{Name: "restart", Detail: "reachable", Reason: "rates have fallen", Remedy: "Record them."})
-	check.Equal(t, "the note", describeProblem(c), "No verdict, because rates have fallen. Record them. (restart: reachable)")
+	const note = "No verdict, because rates have fallen. Record them."
+	check.Equal(t, "the notes", describeProblems([]ci.Case{c}), []string{note + " (restart: reachable)"})
+
+	alike, other := c, c
+	alike.Problem, other.Problem = new(*c.Problem), new(*c.Problem)
+	alike.Problem.Detail, other.Problem.Reason = "agree", "costs have fallen"
+	check.Equal(t, "the notes of several", describeProblems([]ci.Case{c, other, alike}), []string{
+		note + " (restart: reachable; restart: agree)", "No verdict, because costs have fallen. Record them. (restart: reachable)",
+	})
 }
 
 // lastGreen records the commit that a replay is given.

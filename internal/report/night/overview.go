@@ -15,11 +15,9 @@ import (
 
 func (m *merge) overview() *ci.Night {
 	n := &ci.Night{Outcome: m.outcome(), Ran: m.ran(), RunURL: m.RunURL, FilesURL: m.FilesURL}
-	for _, c := range m.report.Cases {
-		if c.Problem != nil && c.Status.Failed() {
-			n.Notes = append(n.Notes, describeProblem(c))
-		}
-	}
+	n.Notes = describeProblems(slices.DeleteFunc(slices.Clone(m.report.Cases), func(c ci.Case) bool {
+		return c.Problem == nil || !c.Status.Failed()
+	}))
 	n.Headline = m.headline(n.Outcome, len(n.Notes) > 0)
 	n.Notes = append(n.Notes, m.notes...)
 	if aside := slices.DeleteFunc(slices.Clone(m.files), func(f *File) bool { return !f.aside }); len(aside) > 0 {
@@ -43,13 +41,28 @@ func (m *merge) overview() *ci.Night {
 	return n
 }
 
-// describeProblem says why a case has no verdict, what that is about, and what to do.
-func describeProblem(c ci.Case) string {
-	text := "No verdict, because " + c.Problem.Reason + ". " + c.Problem.Remedy
-	if item := c.ProblemItem(); item != "" { // It comes last, since a long note is cut.
-		text += " (" + item + ")"
+// describeProblems says why cases have no verdict, what to do, and what that is about. Cases with the same reason and
+// remedy share a note, unless they have advice of their own.
+func describeProblems(cases []ci.Case) (notes []string) {
+	var items [][]string // by note
+	shared := map[string]int{}
+	for _, c := range cases {
+		text := "No verdict, because " + c.Problem.Reason + ". " + c.Problem.Remedy
+		i, ok := shared[text]
+		if !ok || c.Problem.WaiverAdvice() != "" {
+			i, notes, items = len(notes), append(notes, text), append(items, nil)
+			shared[text] = i
+		}
+		if item := c.ProblemItem(); item != "" {
+			items[i] = append(items[i], item)
+		}
 	}
-	return text
+	for i, list := range items {
+		if list != nil { // They come last, since a long note is cut.
+			notes[i] += " (" + strings.Join(list, "; ") + ")"
+		}
+	}
+	return notes
 }
 
 // advice returns the ways to a green night that need no fix. They are for the model, whose shards have journals.
