@@ -42,6 +42,7 @@ const (
 	KeepsResetConnection
 	HangsWithoutControllers
 	ForgetsUpdates
+	RenewsLate
 )
 
 // ClientVersions are versions of a client: from the first up to the one that fixes the fault, or "" if none does.
@@ -138,5 +139,7 @@ func clientBugs() []SwitchInfo {
 			What: "waits for ever in a request that it makes while all of several controllers are down"},
 		{Switch: ForgetsUpdates, Name: "forgets-updates",
 			What: "binds again with the cost and precedence of its start, and not with those that it has set since"},
+		{Switch: RenewsLate, Name: "renews-late",
+			What: "renews its login ten seconds before it ends, which is too late if a controller does not answer"},
 	}
 }

@@ -116,5 +116,6 @@ func suspectFixes() []SwitchInfo {
 		fix(81, "a follower whose create is a duplicate applies the log that far before it looks for the row"),
 		fix(82, "a program with ziti-sdk-jvm closes a channel whose latency probe has no answer within ten seconds"),
 		fix(83, "a program's create that cannot be sent holds up only those that need the same controller"),
+		fix(84, "a program with sdk-golang repeats a bind that has timed out without ending it, and so keeps its terminator"),
 	}
 }

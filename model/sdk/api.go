@@ -10,10 +10,8 @@ import (
 // What a program asks of controllers. It has one request under way at a time, and keeps to one controller until that
 // does not answer. A controller names only the routers that are connected to it at that moment.
 
-// An API session ends half an hour after it was last used (DefaultEdgeSessionTimeout). An SDK renews it ten seconds
-// before (runRefreshes). A request without an answer fails after answerWait.
+// A request without an answer fails after answerWait.
 const (
-	renewEvery  = model.APISessionTimeout - 10*sim.Second
 	answerWait  = 15 * sim.Second
 	lostAfter   = 3 * sim.Second // a request that fails sooner was refused, and not lost
 	daylong     = 24 * sim.Hour
@@ -318,7 +316,7 @@ func (h *Host) handleReply(m *model.Msg) {
 		if isFirstLogin := state.renewedAt == 0; isFirstLogin {
 			state.firstLoginAt = h.now
 		}
-		state.loggedIn, state.renewedAt, state.renewAt = true, h.now, h.now.Add(renewEvery)
+		state.loggedIn, state.renewedAt, state.renewAt = true, h.now, h.now.Add(h.renewalDelay())
 	case l == nil: // it was closed meanwhile
 	// The session is unknown: ask for a new one at once.
 	case m.Code == model.NotFound:

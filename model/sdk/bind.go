@@ -41,7 +41,7 @@ type bind struct {
 	sentAt      sim.Time
 	connected   bool
 	established bool
-	isReplaced  bool // it has an old key, and stays until another bind takes its terminator over
+	isReplaced  bool // it has an old key or has timed out, and stays until another bind takes its terminator over
 }
 
 // makeMoreListeners sends a bind request for each listener to every chosen router at which it is not bound yet, unless
@@ -205,14 +205,21 @@ func (h *Host) unbindAll(listener uint64) {
 	})
 }
 
-// giveUpUnconfirmed ends the binds that are not established in time.
+// giveUpUnconfirmed ends the binds that are not established in time. With the fix for S84, the next bind is sent
+// first. It takes the terminator over, which needs no further write.
 func (h *Host) giveUpUnconfirmed() {
+	isLate := func(b bind) bool { return !b.established && h.now > b.sentAt.Add(bindTimeout) }
+	if slices.ContainsFunc(h.binds, isLate) && h.applies(fixKeepTerminator) {
+		for i, b := range h.binds {
+			h.binds[i].isReplaced = b.isReplaced || isLate(b)
+		}
+		h.makeMoreListeners()
+	}
 	h.binds = slices.DeleteFunc(h.binds, func(b bind) bool {
-		late := !b.established && h.now > b.sentAt.Add(bindTimeout)
-		if late {
+		if isLate(b) {
 			h.unbind(b)
 		}
-		return late
+		return isLate(b)
 	})
 }
 

@@ -1167,6 +1167,12 @@ var facts = []Fact{ //tidy:ok constant table
 			"ziti/ziti.go:RefreshApiSessionWithBackoff",
 	},
 	{
+		ID: "renews-late", In: "sdk-golang", Issue: "sdk-golang#926", Evidence: "commit", Open: false,
+		Ranges: []Range{{"", "v1.7.0"}},
+		Fixed:  []string{"v1.8.0"},
+		Source: "until 57633802 (v1.8.0), in ziti/ziti.go:runRefreshes",
+	},
+	{
 		ID: "counts-channels", In: "sdk-golang", Issue: "sdk-golang#871", Evidence: "commit", Open: false,
 		Ranges: []Range{{"", "v1.4.2"}},
 		Fixed:  []string{"v1.5.0"},

@@ -1397,6 +1397,24 @@ bugs:
     upstream:
       - A search of the issues found no report of this.
 
+  - name: S84
+    title: Binds that time out keep a slow leader from catching up
+    symptom: >-
+      Programs log `listener was not established in time, closing` once a minute. Their terminators are created and deleted
+      at once, and clients cannot reach the service for many times as long as the leader needs to create them all.
+    preconditions:
+      - Many programs with sdk-golang bind at the same time.
+      - The leader needs over a minute to apply one create and one delete for each of them.
+    source:
+      - at: sdk-golang/ziti/edge/network/listener.go:380-400
+        what: The SDK closes a bind that is not established within a minute, however often that has happened, and binds again.
+    scenario: scenarios/suspects/S84-abandoned-binds.txt
+    shows: reachable
+    fix: Send the next bind before the old one is closed, so that it takes the terminator over and needs no further write.
+    drawback: A router confirms a takeover at once, so the program believes that it hosts before its terminator exists.
+    upstream:
+      - sdk-golang#884 added the deadline. ziti#4155 and ziti#4156 describe such loops in the router's own retries, but not this one.
+
   # These were found by running OpenZiti's own code in virtual time. Their scenarios have the steps and the fixes.
 
   - name: no-controllers
