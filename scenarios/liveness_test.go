@@ -45,7 +45,8 @@ func TestFaultExcusesOnlyWhatItPrevents(t *testing.T) {
 		{"overload ctl5 x=1000", ""}, {"cut rtr1<->controllers", "router-cut-off"}, {"overload rtr1 x=3", ""},
 		{"pause ctl5", ""}, {"cut ctl4->ctl5", ""}, {"cut rtr1<->ctl1", ""}, {"stall ctl1<->ctl5", ""},
 		{"read-only on", "read-only"}, {"lag ctl1 by=1h", "slow-leader"}, {"break ctl4<->ctl5 every=4s until=29m", ""},
-		{"leave ctl5", ""}, {"crash ctl4,ctl5", ""},
+		{"leave ctl5", ""}, {"crash ctl4,ctl5", ""}, {"lag ctl1 by=7s", ""}, {"lag controllers by=29s", ""},
+		{"lag ctl1 by=30s", "slow-leader"}, {"lag controllers by=30s", "no-majority"},
 	}) {
 		p := plantest.Parse(t, "cluster controllers=5 routers=1\nservice web on rtr1\nseed 1\n30s transfer ctl1\n"+
 			"1m delete web on rtr1\n1m1s "+c.fault+"\n30m restart rtr1\nsettle 30m")

@@ -91,6 +91,14 @@ func TestFixesHoldWhereFaultsOverlap(t *testing.T) {
 			"20s crash rtr1 for=5m\n20s unbind web on sdk1\n20s bind web on sdk1\n20s restart rtr1 down=4s",
 		"a program starts without a router that it may use": jvmProgram +
 			"seed 1\n30s restart sdk1 down=1m\n1m20s deny web on sdk1\n1m40s allow web on sdk1",
+		"each create with a cost is repeated before it is answered": oneProgram +
+			"5s lag ctl1 by=20s for=40m\n10s cost web on sdk1 to 1",
+		"a slow leader has hundreds of needed entries": "cluster controllers=1 routers=1\nservices 199 on rtr1\nseed 1\n" +
+			"5s lag ctl1 by=4s for=40m\n5s delete services on rtr1",
+		"a slow leader is behind its followers": "cluster controllers=3 routers=2\nservices 40 on rtr1\n" +
+			"sdk web via rtr1 client=sdk-golang\nseed 1\n5s disconnect rtr1->leader\n10s lag leader by=10s for=10m\n" +
+			"10s delete services on rtr2\n10s restart ctl2 down=2s\n20s lag leader by=3s for=10m\n20s restart sdk1 down=10s",
+		"a login is renewed at a paused controller": threeControllers + "sdk web via rtr1\nseed 1\n5m pause leader for=40m",
 		"only a create with the old key arrives": oneProgram +
 			"20s restart sdk1 down=15s\n30s half-open rtr1->ctl1\n40s rekey sdk1",
 		"a twin runs for a while": "cluster controllers=3 routers=2\nservice web on rtr1\nseed 1\ntwin rtr2 of rtr1\n" +

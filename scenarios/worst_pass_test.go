@@ -26,6 +26,9 @@ const (
 	extraDeletes = 10
 )
 
+// longestLag is where the exemption slow-leader begins. The reference has no timeouts, and so copes with any lag.
+const longestLag = 30 * sim.Second
+
 // TestWorstPassingRun searches for excuses that are too wide. It runs scenarios with long faults, measures the harm in
 // each run that passes with a plain count, and compares that with the reference. For a longer search:
 //
@@ -98,6 +101,10 @@ func compareHarm(t *testing.T, seed sim.Seed, algorithm string) string {
 		t.Logf("seed %d, %s: no majority kept up, and a program had %d terminators", seed, algorithm, h.Recreations)
 		return "timed-out-binds"
 	}
+	if isDueToLongLag(t, o, algorithm) {
+		t.Logf("seed %d, %s: the controllers lag by %v or more, at which OpenZiti owes nothing", seed, algorithm, longestLag)
+		return "long-lag"
+	}
 	isRefuted := func(r *excuse.Result) bool { return r.Outcome == excuse.Refuted }
 	if slices.ContainsFunc(excuse.Test(o, play.Options{}, play.Run), isRefuted) {
 		t.Logf("seed %d, %s: an experiment refutes the excuse, so Gyre fails the run", seed, algorithm)
@@ -130,10 +137,28 @@ func isAboutToFail(t *testing.T, o *play.Outcome, algorithm string) bool {
 	if len(harm.Exemptions) > 0 || harm.Recreations > 0 || harm.Outage > 2*extraOutage {
 		return false
 	}
-	longer := withStepsMoved(o.Plan, harm.OutageFrom.Add(harm.Outage-1), func(at sim.Time) sim.Time {
-		return at.Add(extraOutage)
-	})
+	end := harm.OutageFrom.Add(harm.Outage)
+	if last := harm.OutageAfter[1]; end.Sub(last) < sim.Second { // That event has ended the outage.
+		end = last
+	}
+	longer := withStepsMoved(o.Plan, end-1, func(at sim.Time) sim.Time { return at.Add(extraOutage) })
 	return runQuickly(t, longer, algorithm).Breaks("reachable")
+}
+
+// isDueToLongLag reports whether the run passes with its harm only because a lag is so long that it stops the clock.
+func isDueToLongLag(t *testing.T, o *play.Outcome, algorithm string) bool {
+	p, isChanged := o.Plan.Clone(), false
+	for i := range p.Steps {
+		if d := &p.Steps[i]; d.Verb == "lag" && d.Span >= longestLag {
+			d.Span, isChanged = longestLag-sim.Second, true
+		}
+	}
+	if !isChanged {
+		return false
+	}
+	shorter := runQuickly(t, p, algorithm)
+	_, isWorse := isWorseThanReference(t, shorter)
+	return !passes(shorter) || !isWorse
 }
 
 // couldWriteDuringOutage reports false if the longest outage of o has ended with the replacement of a terminator, and an
@@ -141,8 +166,12 @@ func isAboutToFail(t *testing.T, o *play.Outcome, algorithm string) bool {
 func couldWriteDuringOutage(t *testing.T, o *play.Outcome) bool {
 	harm := o.Report.Harm
 	probe := &writeProbe{from: harm.OutageFrom.Add(sim.Second), until: harm.OutageFrom.Add(harm.Outage - extraOutage)}
-	if shared := runReference(t, o.Plan).Report.Harm; shared.OutageFrom == harm.OutageFrom {
-		probe.from = probe.from.Add(shared.Outage) // Until then, not even the reference could serve.
+	// It does not matter who can write while not even the reference can serve.
+	switch shared := runReference(t, o.Plan).Report.Harm; {
+	case shared.OutageFrom == harm.OutageFrom:
+		probe.from = probe.from.Add(shared.Outage)
+	case shared.OutageFrom > probe.from && shared.OutageFrom.Add(shared.Outage) >= probe.until:
+		probe.until = min(probe.until, shared.OutageFrom)
 	}
 	if harm.Recreations == 0 || probe.until.Sub(probe.from) < 5*sim.Second {
 		return true
@@ -171,11 +200,15 @@ func (w *writeProbe) Effect(s sim.Stamp, e *sim.Effect[model.Msg]) {
 	}
 }
 
-// withStepsMoved returns a copy of p with other times for the steps after a time.
+// withStepsMoved returns a copy of p with other times for the steps, and the ends of faults, after a time.
 func withStepsMoved(p *plan.Plan, after sim.Time, move func(sim.Time) sim.Time) *plan.Plan {
 	p = p.Clone()
 	for i := range p.Steps {
-		if d := &p.Steps[i]; d.At > after {
+		d := &p.Steps[i]
+		if end := d.At.Add(d.For); d.At <= after && end > after {
+			d.For = max(sim.Millisecond, move(end).Sub(d.At))
+		}
+		if d.At > after {
 			if d.Until != 0 {
 				d.Until += move(d.At) - d.At
 			}
@@ -212,6 +245,11 @@ func isWorseThanReference(t *testing.T, o *play.Outcome) (reference *play.Outcom
 // exceeds reports whether o has done much more harm than another run. Each outside event explains one delete.
 func exceeds(o, other *play.Outcome) bool {
 	a, b := o.Report.Harm, other.Report.Harm
+	for _, outage := range b.LongOutages {
+		if outage.From == a.OutageFrom && outage.Service == a.Service { // Harm.Outage leaves out the first minute of a service.
+			b.Outage = max(b.Outage, outage.Length())
+		}
+	}
 	return a.Outage > b.Outage+extraOutage || a.Recreations > b.Recreations+o.Report.Causes+extraDeletes
 }
 

@@ -18,8 +18,9 @@ func (v *View) EventCost() sim.Duration {
 	return max(clock.MinEventCost, hopsPerRepair*(v.params.Latency+v.params.Jitter))
 }
 
-// Healthy reports whether the cluster has a healthy core, which the router and the program of p can reach.
-func (v *View) Healthy(p *Place) bool { return v.healthySince(p) <= v.Now }
+// Healthy reports whether the cluster has a healthy core, which the router and the program of p can reach, and
+// which answers in time.
+func (v *View) Healthy(p *Place) bool { return v.healthySince(p) <= v.Now && !v.RequestsTimeOut() }
 
 // healthySince returns since when the scenario has excused nothing that concerns p, or Never if it does now.
 func (v *View) healthySince(p *Place) sim.Time {

@@ -17,6 +17,10 @@ import (
 // hopsPerRepair is the number of messages in a delete and a create: request, forward, append, acknowledge, and back.
 const hopsPerRepair = 16
 
+// longestLag is how long a router waits for the answer to a create before it takes that as congestion
+// (EstablishmentTimeout in router/xgress_common).
+const longestLag = 30 * sim.Second
+
 // A core is a set of controllers that owes progress.
 type core struct {
 	members     controllers // without a core, all that run
@@ -25,6 +29,7 @@ type core struct {
 	delay       sim.Duration                 // the most of those
 	quorumDelay sim.Duration                 // the most within its fastest majority
 	lag         sim.Duration                 // what they add to each entry that its leader applies
+	timesOut    bool                         // it needs a controller that lags beyond the timeout of a request
 }
 
 // updateCore must be called after each change of the faults, the membership or the leader.
@@ -48,7 +53,8 @@ func (v *View) updateCore() {
 
 // beforeCoreChanges restarts the deadlines that a change of the core concerns.
 func (v *View) beforeCoreChanges(next *core) {
-	if next.obstacle != clock.None || next.quorumDelay != v.core.quorumDelay || next.lag != v.core.lag {
+	if next.obstacle != clock.None || next.quorumDelay != v.core.quorumDelay || next.lag != v.core.lag ||
+		next.timesOut != v.core.timesOut {
 		v.Clock.Extend(scope.All(), v.Now)
 		return
 	}
@@ -103,11 +109,11 @@ func (v *View) leaderChanged() {
 
 func (v *View) findCore() core {
 	x := &v.net
-	var running, slow controllers
+	var running controllers
 	for k, ctl := range x.ctls {
 		running.put(1<<k, x.members.has(k) && !x.killed[ctl] && !x.paused[ctl])
-		slow.put(1<<k, v.delayAt(ctl) >= model.DialWait)
 	}
+	slow := v.tooSlow(running)
 	none := func(o clock.Obstacle) core { return core{members: running, obstacle: o} }
 	peers, isPartial := v.peersAmong(running)
 	hasMajority := func(set controllers) bool { return x.isMajority(set &^ slow) }
@@ -133,12 +139,30 @@ func (v *View) findCore() core {
 	}
 	for k, ctl := range x.ctls {
 		if found.members.has(k) {
+			found.timesOut = found.timesOut || v.delayAt(ctl) >= model.DialWait
 			found.delays[k] = v.delayAt(ctl) + x.roundTrip(x.ctls[centre], ctl)/2
 		}
 	}
 	found.delay = slices.Max(found.delays[:])
 	found.quorumDelay = max(found.delays[centre], x.delayOfFastestMajority(&found))
 	return found
+}
+
+// tooSlow returns the controllers that owe nothing because they are slow. A cluster does without those that need longer
+// than the timeout of a request. If it cannot, because one of them leads or the others are no majority, it still makes
+// its writes, though late. A lag below longestLag then only lengthens the limits.
+func (v *View) tooSlow(running controllers) controllers {
+	x := &v.net
+	var slow, stalled controllers
+	for k, ctl := range x.ctls {
+		slow.put(1<<k, v.delayAt(ctl) >= model.DialWait)
+		stalled.put(1<<k, x.lag[ctl] >= longestLag || v.delayAt(ctl)-x.lag[ctl] >= model.DialWait)
+	}
+	areNeeded := slow&running&x.bitOf(v.Leader.Node) != 0 || !x.isMajority(running&^slow)
+	if areNeeded && !x.upToRevision6 {
+		return stalled
+	}
+	return slow
 }
 
 func (x *network) delayOfFastestMajority(c *core) sim.Duration {
@@ -218,6 +242,9 @@ func (v *View) updateCutOff(r *Router) {
 func (v *View) InCore(ctl sim.NodeID) bool {
 	return v.core.obstacle == clock.None && v.core.members&v.net.bitOf(ctl) != 0
 }
+
+// RequestsTimeOut reports whether the core makes its writes only after their timeouts, so that they may be repeated.
+func (v *View) RequestsTimeOut() bool { return v.core.timesOut }
 
 // Slack returns by how much the injected delays lengthen a repair of the terminators in s.
 func (v *View) Slack(s scope.Scope) sim.Duration { return v.SlackSince(s, v.Now) }

@@ -30,6 +30,13 @@ type logWork struct {
 	lastEntry sim.Time
 }
 
+// leaderWork is the time that a lagging leader has spent on needed entries which its followers had applied before. It
+// answers no later write until then.
+type leaderWork struct {
+	logWork
+	owed []uint64 // the indexes of those that it has yet to apply
+}
+
 // A workTotal has the time at which a needed entry was applied, and the total before it.
 type workTotal struct {
 	at     sim.Time
@@ -49,11 +56,32 @@ func (v *View) Wrote(e *model.Entry) {
 	if !isNeeded {
 		return
 	}
+	v.addWork(w, min(w.unneeded, entriesPerWrite*cost))
+	w.unneeded = 0
+	k := slices.Index(v.net.ctls, v.Leader.Node)
+	if v.net.lag[v.Leader.Node] > 0 && v.applied[k] < v.Log.Index() && !v.net.upToRevision6 {
+		v.leaderWork.owed = append(v.leaderWork.owed, v.Log.Index())
+	}
+}
+
+// leaderApplied must be called when the leader has applied the log up to an index.
+func (v *View) leaderApplied(index uint64) {
+	w := &v.leaderWork
+	i, isOwed := slices.BinarySearch(w.owed, index)
+	w.owed = w.owed[i:]
+	if isOwed {
+		w.owed, w.lastEntry = w.owed[1:], v.Now
+		v.addWork(&w.logWork, v.net.lag[v.Leader.Node])
+	}
+}
+
+// addWork records a needed entry that is applied now.
+func (v *View) addWork(w *logWork, spent sim.Duration) {
 	if keep := writesPerPlace * len(v.Places); len(w.totals) > 2*keep {
 		w.totals = slices.Delete(w.totals, 0, len(w.totals)-keep)
 	}
 	w.totals = append(w.totals, workTotal{v.Now, w.total})
-	w.total, w.unneeded = w.total+min(w.unneeded, entriesPerWrite*cost), 0
+	w.total += spent
 }
 
 // takeNeed reports whether a fact is the first create or the first delete of its place since an event has reached that.
@@ -74,7 +102,10 @@ func (v *View) takeNeed(f *ledger.Fact) bool {
 // LogWorkSince returns the time that the log has spent on needed entries since a time, beyond the little that every
 // limit allows for.
 func (v *View) LogWorkSince(from sim.Time) sim.Duration {
-	w := &v.logWork
+	return max(v.workSince(&v.logWork, from), v.workSince(&v.leaderWork.logWork, from))
+}
+
+func (v *View) workSince(w *logWork, from sim.Time) sim.Duration {
 	latest := w.totals[max(0, len(w.totals)-writesPerPlace*len(v.Places)):]
 	i, _ := slices.BinarySearchFunc(latest, from+1, func(t workTotal, at sim.Time) int { return cmp.Compare(t.at, at) })
 	if i == len(latest) {

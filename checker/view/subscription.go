@@ -71,6 +71,9 @@ func (v *View) CaughtUpTo(ctl sim.NodeID, index uint64) {
 	if !v.net.left.has(k) { // Only a member is sent entries. One that has left may replay its old ones.
 		v.confirmJoin(ctl)
 	}
+	if ctl == v.Leader.Node {
+		v.leaderApplied(index)
+	}
 	v.calls.wiped.put(1<<k, false)
 	v.applied[k] = index
 	v.repetitions[k].applied(index, index >= v.Log.Index())

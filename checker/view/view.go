@@ -40,6 +40,7 @@ type View struct {
 	core         core
 	formerDelay  formerDelay // of the core
 	logWork      logWork
+	leaderWork   leaderWork
 	calls        calls
 	applied      [maxControllers]uint64      // the last log index of each
 	lastCurrent  [maxControllers]uint64      // that index when each last had no backlog, or began to apply the log again

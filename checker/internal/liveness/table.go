@@ -54,11 +54,14 @@
 //
 // # What lengthens a limit
 //
+// A leader or a majority that lags by less than 30 seconds owes its repairs. From five seconds on, requests time out, so
+// it may repeat them, and only the deadlines of this package apply.
+//
 // A delay counts once for each of those sixteen messages. A leader's lag also counts twice for each other terminator
 // that has to be repaired, since the leader applies one entry at a time. Rule 6 has three cases:
 //
-//   - If the log is busy, as with a high apply-cost, the deadline moves by the time spent on needed entries: the
-//     operator's, and one create and one delete of a terminator for each event.
+//   - If the log is busy, as with a high apply-cost or a leader that lags, the deadline moves by the time spent on needed
+//     entries: the operator's, and one create and one delete of a terminator for each event.
 //   - A router may have more to do than window-max admits, or a backlog of requests that time out, are turned away as
 //     busy or have to be repeated. The deadline then restarts whenever it finishes work that may have been ahead in its
 //     queue.
@@ -166,7 +169,7 @@ func Exemptions() []Exemption {
 			false, func(m *Monitor, l *Lapse) bool { return l.Place != NoPlace && m.view.HasStalePolicies(&l.State) }},
 		{"mixed-versions", "controllers run different versions, and so refuse writes", true,
 			func(m *Monitor, _ *Lapse) bool { return m.view.HasMixedVersions() }},
-		{"slow-leader", "the leader lags beyond the timeout of a request, for which raft does not replace it", true,
+		{"slow-leader", "the leader needs 30 seconds for an entry, for which raft does not replace it", true,
 			stopped(clock.SlowLeader)},
 		{"partial-partition", "no leader reaches a majority, and a one-way or partial cut can prevent an election", true,
 			stopped(clock.PartialPartition)},

@@ -21,9 +21,13 @@ func (r *Run) ScopeOf(place int32) scope.Scope {
 func (r *Run) PhaseOf(place int32) clock.Phase { return r.Clock.Phase(r.ScopeOf(place)) }
 
 // owesRestSince returns since when the terminators in s have had no reason to change. An obstacle can have new effects
-// at any time, unless the scenario has left it in force for the settle phase.
+// at any time, unless the scenario has left it in force for the settle phase. So can requests that time out.
 func (r *Run) owesRestSince(s scope.Scope) sim.Time {
-	switch since := r.Clock.UndisturbedSince(s); {
+	since := r.Clock.UndisturbedSince(s)
+	if r.View.of.RequestsTimeOut() {
+		since = sim.Never
+	}
+	switch {
 	case !r.Clock.Settled():
 		return since
 	case since == sim.Never:
@@ -43,7 +47,7 @@ func (r *Run) PastDeadline(place int32) bool {
 }
 
 func (r *Run) placePast(place int32, extra sim.Duration) bool {
-	return r.Now() > sim.Time(r.shortestReaction) && r.PastReaction(r.owesRestSince(r.ScopeOf(place)), extra) &&
+	return r.Now() > sim.Time(r.shortestReaction) && r.pastWork(r.owesRestSince(r.ScopeOf(place)), extra) &&
 		(r.Clock.Settled() || r.View.Healthy(place) && !r.View.HasMixedVersions())
 }
 
@@ -51,7 +55,7 @@ func (r *Run) placePast(place int32, extra sim.Duration) bool {
 // reached any of its terminators can explain that.
 func (r *Run) RouterPastDeadline(router sim.NodeID) bool {
 	isPast := func(event sim.Time) bool {
-		return r.PastReaction(event, bound.OneByOne(&r.Config.Params, r.View.NumPlaces()))
+		return r.pastWork(event, bound.OneByOne(&r.Config.Params, r.View.NumPlaces()))
 	}
 	if !isPast(r.owesRestSince(scope.Scope{Router: router})) || !isPast(r.lastReached[router]) {
 		return false
@@ -62,6 +66,12 @@ func (r *Run) RouterPastDeadline(router sim.NodeID) bool {
 		}
 	}
 	return isPast(r.lastReached[router]) && !r.View.HasMixedVersions()
+}
+
+// pastWork is PastReaction, without the time that the log has spent on needed entries since the event.
+func (r *Run) pastWork(event sim.Time, extra sim.Duration) bool {
+	return r.PastReaction(event, extra) &&
+		(r.Config.UpToRevision6 || r.PastReaction(event, extra+r.View.of.LogWorkSince(event)))
 }
 
 // PastReaction reports whether the time that Reaction allows after an outside event, and some extra time, has passed.

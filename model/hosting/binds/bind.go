@@ -118,7 +118,7 @@ func (r *registry) takeOver(t, old *terminator) {
 	t.createSentTo, t.queuedOffline = old.createSentTo, old.queuedOffline
 	t.mayHaveRow, t.firstValidReq = old.mayHaveRow, old.firstValidReq
 	t.awaitsRepeat, t.repeatAt = old.awaitsRepeat, old.repeatAt
-	t.hasTimedOut = old.hasTimedOut
+	t.hasTimedOut, t.lastPlainCreate = old.hasTimedOut, old.lastPlainCreate
 	r.setState(t, old.state, model.WhyReplacing)
 	r.put(t)
 	r.notifyClosed(old, model.WhyNewer)

@@ -78,6 +78,8 @@ type terminator struct {
 	// outstandingCreate is the number of the last create, until that is answered. Only the fix for S62 sets it. OpenZiti
 	// has the controller and the channel's sequence number (createRequestId), but here no two channels share a number.
 	outstandingCreate uint64
+	// lastPlainCreate is the number of the last create that had the initial values. Only the fix for S78 reads it.
+	lastPlainCreate uint64
 	// recreateNeeded is set if the row may have other values than the bind, and no create has been sent since (S61).
 	recreateNeeded bool
 	// createConfirmed is set once its create has been answered with success.

@@ -242,6 +242,9 @@ func (r *registry) sendCreateRequest(t *terminator) (sent bool) {
 	if sent && r.has(fixRemoveWaitsForCreate) {
 		t.outstandingCreate = request.Req
 	}
+	if request.Body == nil {
+		t.lastPlainCreate = request.Req
+	}
 	return sent
 }
 

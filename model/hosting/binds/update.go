@@ -96,9 +96,9 @@ func (r *registry) compareValues(t, old *terminator) {
 }
 
 // doubtSupersededValues belongs to the fix for S78. An earlier create may have made the row with the initial values,
-// which no controller reports, and the last create may fail. So only the answer to the last one establishes t.
+// which no controller reports, and the last create may fail. So the answer to such a create does not establish t.
 func (r *registry) doubtSupersededValues(t *terminator, reply *model.Msg) {
-	isSuperseded := r.has(fixRemoveWaitsForCreate) && reply.Req != t.outstandingCreate
+	isSuperseded := r.has(fixRemoveWaitsForCreate) && reply.Req != t.outstandingCreate && reply.Req <= t.lastPlainCreate
 	mayDiffer := reply.Code == model.OK && t.state == model.Establishing && t.Values != attr.Values{}
 	if isSuperseded && mayDiffer && r.applies(fixReportRowValues) {
 		t.recreateNeeded = true

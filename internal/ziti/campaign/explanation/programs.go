@@ -77,7 +77,7 @@ func (l *eventLog) programInput(s sim.Stamp, in *sim.Input[model.Msg]) {
 	case m.Kind == model.SDKBind && sender != nil:
 		sender.issuer = m.Token.Issuer()
 		delete(sender.unbound, s.Node)
-	case m.Kind == model.SDKClosed && p != nil:
+	case m.Kind == model.SDKClosed && p != nil && m.Code != model.WhyNewer: // After WhyNewer, its next bind has come.
 		text := fmt.Sprintf("hears that %s has ended its bind (%s)", l.node(in.From), m.Code)
 		if m.Code == model.NoChannel { // No terminator has an event for this.
 			text = "hears that " + l.node(in.From) + " has no controller for its session"
