@@ -285,11 +285,11 @@ func TestExpiredAPISessionCausesLogin(t *testing.T) {
 	}{{nil, 2}, {[]model.ClientFault{model.NoLogin}, 1}, {[]model.ClientFault{model.WaitsADay}, 1}} {
 		r := newRig(c.fault...)
 		r.up(5)
-		r.run(sim.Time(29 * sim.Minute))
+		r.run(sim.Time(24 * sim.Minute))
 		r.refuses = model.Unauthorized
-		r.run(sim.Time(29*sim.Minute + 50*sim.Second))
+		r.run(sim.Time(25 * sim.Minute))
 		r.refuses = 0
-		r.run(sim.Time(30 * sim.Minute))
+		r.run(sim.Time(25*sim.Minute + 10*sim.Second))
 		logins := 0
 		for _, code := range r.asked {
 			if code == model.AskLogin {

@@ -66,8 +66,8 @@ func TestLastingFaultExplainsADeleteAfterLaterCauses(t *testing.T) {
 	const cut = "10m10s cut sdk1<->controllers for=40m\n"
 	for _, steps := range []string{
 		"10m pause rtr1 for=4m\n" + cut,
-		cut + "25m40s pause rtr1 for=4m\n",
-		cut + "12m pause rtr1 for=4m every=6m until=24m\n",
+		cut + "20m40s pause rtr1 for=4m\n",
+		cut + "12m pause rtr1 for=4m every=6m until=19m\n",
 	} {
 		o := plantest.Play(t, plantest.Parse(t, oneProgram+"seed 1\n"+steps+"settle 5m\n"), "ziti-fixed", play.Options{Record: true}).
 			CrossCheck()

@@ -94,7 +94,7 @@ var suspects = []suspect{
 	{80, missing + " " + leftOver, "a router that cannot reach the leader keeps a controller that has been removed"},
 	{61, delayed, "a takeover loses a create that has not been sent yet"},
 	{83, delayed, "the creates that need a missing controller hold up those of other programs"},
-	{84, storm + " no-spin", "programs give their binds up after a minute, and so keep a slow leader from catching up"},
+	{84, storm, "programs give their binds up after a minute, and so keep a slow leader from catching up"},
 	{63, "reachable", "a controller keeps choosing a terminator that is being closed"},
 	{73, "same-values", "a router loses a program's update of the cost or precedence"},
 	{74, "same-values", "a terminator that a bind takes over keeps the old cost, precedence and key"},
