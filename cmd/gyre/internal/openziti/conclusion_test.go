@@ -46,7 +46,9 @@ func TestLastLineAgreesWithTheExitCode(t *testing.T) {
 		{"a login that stays expired", tunneler + "1.18.1\n" + cutOff + settle, "2.0.3", command.ExitViolated, noReason},
 		{"the same at an older router", tunneler + "1.18.1\n" + cutOff + settle, "1.6.20", command.ExitInconclusive,
 			"unknown: a program's login expires"},
-		{"a program that logs in again", "cluster controllers=3 routers=1\nsdk web via rtr1\n" + cutOff + settle, "2.0.3", command.ExitOK, noReason},
+		// The cut ends halfway between two attempts to log in, which are over a minute apart (S49).
+		{"a program that logs in again", "cluster controllers=3 routers=1\nsdk web via rtr1\n" +
+			"10m cut sdk1<->controllers for=40m30s\n" + settle, "2.0.3", command.ExitOK, noReason},
 		{"events that can change places", router + "5m50s delete web on rtr1\n6m break rtr1<->leader\n" + settle, "2.1.0-pre2",
 			command.ExitInconclusive, "unknown: 2.1.0-pre2 has a race (B56, ziti#4369)"},
 		{"the same with a later edit", router + "5m50s delete web on rtr1\n6m break rtr1<->leader\n7m touch web\n" + settle, "2.1.0-pre2",

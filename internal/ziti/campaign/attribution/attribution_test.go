@@ -87,10 +87,10 @@ func TestDocumentedScenarioBelongsToItsBug(t *testing.T) {
 		"S78": "same-values=S78", "S79": "same-values=S79", "S80": "reachable=S80", "S81": "stays-converged=S81",
 		"S82": "no-missing=S82", "S83": "reachable=S83", "S84": "reachable=S84",
 	}
-	cameLater := []string{"S67", "S68", "S69", "S79", "S80"}
+	ofNewestRelease := []string{"S67", "S68", "S69", "S79", "S80", "S84"}
 	for _, name := range longtest.Every(5, slices.Sorted(maps.Keys(wanted))) {
 		want, release := wanted[name], "ziti-2.1.0"
-		if slices.Contains(cameLater, name) {
+		if slices.Contains(ofNewestRelease, name) {
 			release = "ziti-2.1.0-pre4"
 		}
 		if got := attribute(t, release, readSuspect(t, name)); !slices.Contains(strings.Fields(got), want) {
