@@ -17,6 +17,6 @@ func TestSavedDrillsKeepTheirLimits(t *testing.T) {
 	s, err := replay.All(t.Context(), paths, replay.Options{})
 	check.Must(t, err)
 	if len(s.Files) == 0 || len(s.Failures()) > 0 || s.Verdict.Outcome() != cli.Holds {
-		t.Errorf("not all of %q pass: %+v", paths, s.Files)
+		t.Errorf("not all of %q pass; gyre replay says why", paths)
 	}
 }
