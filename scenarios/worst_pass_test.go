@@ -96,7 +96,7 @@ func compareHarm(t *testing.T, seed sim.Seed, algorithm string) string {
 		t.Logf("seed %d, %s: its repair needs a write, which nobody could make, and the reference needs none", seed, algorithm)
 		return "no-writes"
 	}
-	if h := o.Report.Harm; h.Outage <= extraOutage && slices.Contains(h.Exemptions, "no-majority") && len(p.SDKs) > 0 {
+	if h := o.Report.Harm; h.Outage <= extraOutage && noMajorityKeptUp(o) && len(p.SDKs) > 0 {
 		// The reference has not run. A program binds anew after three failed creates, which may all commit later.
 		t.Logf("seed %d, %s: no majority kept up, and a program had %d terminators", seed, algorithm, h.Recreations)
 		return "timed-out-binds"
@@ -143,6 +143,14 @@ func isAboutToFail(t *testing.T, o *play.Outcome, algorithm string) bool {
 	}
 	longer := withStepsMoved(o.Plan, end-1, func(at sim.Time) sim.Time { return at.Add(extraOutage) })
 	return runQuickly(t, longer, algorithm).Breaks("reachable")
+}
+
+// noMajorityKeptUp reports whether writes have timed out, because there was no majority or all controllers lagged.
+func noMajorityKeptUp(o *play.Outcome) bool {
+	slowsAll := func(d plan.Directive) bool {
+		return d.Verb == "lag" && d.Span >= model.DialWait && slices.Contains(d.Nodes, plan.GroupControllers)
+	}
+	return slices.Contains(o.Report.Harm.Exemptions, "no-majority") || slices.ContainsFunc(o.Plan.Steps, slowsAll)
 }
 
 // isDueToLongLag reports whether the run passes with its harm only because a lag is so long that it stops the clock.
