@@ -54,14 +54,14 @@
 //
 // # What lengthens a limit
 //
-// A leader or a majority that lags by less than 30 seconds owes its repairs. From five seconds on, requests time out, so
-// it may repeat them, and only the deadlines of this package apply.
+// A leader or a majority that lags by less than 30 seconds owes its repairs. From five seconds on, requests time out,
+// so routers may repeat them, and only the deadlines of this package apply.
 //
 // A delay counts once for each of those sixteen messages. A leader's lag also counts twice for each other terminator
 // that has to be repaired, since the leader applies one entry at a time. Rule 6 has three cases:
 //
-//   - If the log is busy, as with a high apply-cost or a leader that lags, the deadline moves by the time spent on needed
-//     entries: the operator's, and one create and one delete of a terminator for each event.
+//   - If the log is busy, as with a high apply-cost or a leader that lags, the deadline moves by the time spent on
+//     needed entries: the operator's, and one create and one delete of a terminator for each event.
 //   - A router may have more to do than window-max admits, or a backlog of requests that time out, are turned away as
 //     busy or have to be repeated. The deadline then restarts whenever it finishes work that may have been ahead in its
 //     queue.
