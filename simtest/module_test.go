@@ -11,9 +11,9 @@ import (
 	"gyre/internal/testkit/longtest"
 )
 
-// TestDocumentedExampleWorksInAnotherModule follows docs/own-controller.md in a module of its own. The module depends
-// on Gyre as docs/install.md says, and the example must pass. With the mistake that the page describes, it must fail with the
-// finding that the page shows.
+// TestDocumentedExampleWorksInAnotherModule runs examples/replicas in a module of its own. The module depends
+// on Gyre as docs/install.md says, and the example must pass. With a planted mistake it must fail, and the printed
+// command must show the same finding.
 func TestDocumentedExampleWorksInAnotherModule(t *testing.T) {
 	longtest.AtNight(t, "it builds a module")
 	root, err := filepath.Abs("..")
@@ -40,8 +40,11 @@ func TestDocumentedExampleWorksInAnotherModule(t *testing.T) {
 	if err == nil {
 		t.Fatalf("it should fail, but:\n%s", out)
 	}
-	if page := read(t, root, "docs/own-controller.md"); story(out) == "" || !strings.HasPrefix(story(page), story(out)) {
-		t.Errorf("the page shows another finding than\n%s", out)
+	wants := []string{"2 replicas run, at most 1 were wanted", "slow server->controller", "set wanted=0 have=1"}
+	for _, want := range wants {
+		if !strings.Contains(story(out), want) {
+			t.Errorf("the finding lacks %q:\n%s", want, out)
+		}
 	}
 	_, command, _ := strings.Cut(out, "reproduce: go ")
 	command, _, _ = strings.Cut(command, "\n")

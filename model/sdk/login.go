@@ -16,10 +16,10 @@ func (h *Host) loginEnd() sim.Time {
 	return h.api.renewedAt.Add(model.APISessionTimeout + 1)
 }
 
-// renewalDelay returns how long after a login the SDK renews it. All SDKs choose a random time between half and at most
+// renewalDelay returns how long after a login the SDK renews it. Recent SDKs choose a time between half and at most
 // five sixths of its life (tokenRefreshTime in ziti/ziti.go, oidc_refresh_delay in library/oidc.c, maintainApiSession
 // in ZitiContextImpl.kt). The model takes the latest, which leaves the least time to find a controller. It leaves out
-// that ziti-sdk-c before 1.15.0 and ziti-sdk-jvm before 522fde4e renewed within the last minute.
+// that older versions of ziti-sdk-c and ziti-sdk-jvm renewed within the last minute.
 func (h *Host) renewalDelay() sim.Duration {
 	if h.upToRevision6 || h.has(model.RenewsLate) {
 		return model.APISessionTimeout - 10*sim.Second
