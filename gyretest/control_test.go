@@ -1,12 +1,14 @@
 package gyretest
 
 import (
+	"slices"
 	"testing"
 
 	"gyre/checker/verdict"
 	"gyre/internal/testkit/longtest"
 	"gyre/model"
 	"gyre/model/hosting"
+	"gyre/model/router"
 	"gyre/scenarios/plan"
 	"gyre/scenarios/play"
 	"gyre/sim"
@@ -103,5 +105,24 @@ func TestLookupAfterARestartIsExcusedUnlessOnlyTheRegistryIsLate(t *testing.T) {
 				t.Errorf("the registry is blamed for %v, and the release for %v", r.Counting(), r.Known())
 			}
 		})
+	}
+}
+
+// A registry that keeps a row at an edit cannot know that the row has an old cost.
+func TestOnlyTheReleasesRegistryGetsUpdatesOfValues(t *testing.T) {
+	for _, maker := range []router.Maker{nil, hosting.New} {
+		s, err := newScenarioSearch(Scenario{Registry: maker, Seeds: 200})
+		if err != nil {
+			t.Fatal(err)
+		}
+		hasUpdate := false
+		for p := range s.scenarios() {
+			hasUpdate = hasUpdate || slices.ContainsFunc(p.Steps, func(step plan.Directive) bool {
+				return step.Verb == "cost" || step.Verb == "precedence"
+			})
+		}
+		if isCustom := maker != nil; hasUpdate == isCustom {
+			t.Errorf("custom registry: %t, updates in its scenarios: %t", isCustom, hasUpdate)
+		}
 	}
 }

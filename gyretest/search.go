@@ -56,6 +56,10 @@ func newSearch(h Hosting, maker router.Maker) (*search, error) {
 	}
 	s := &search{Hosting: h, hasOwnBudget: h.Budget != 0}
 	s.First, s.Seeds, s.Budget = cmp.Or(h.First, 1), cmp.Or(h.Seeds, defaultGenerated), cmp.Or(h.Budget, defaultBudget)
+	if maker != nil {
+		// A registry is not told of a row's cost and precedence, so it cannot know when a row that it keeps has old ones.
+		s.Plans.Without = slices.Concat(s.Plans.Without, []string{"cost", "precedence"})
+	}
 	s.options = play.Options{Algorithm: a, Registry: maker, NoDigest: maker == nil, Lean: true, Hush: true}
 	return s, nil
 }

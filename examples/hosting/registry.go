@@ -52,8 +52,12 @@ func (r *registry) Close(key hosting.Key) {
 }
 
 // CtrlEvent has the terminators confirmed again, since one may have been deleted while the router was away. It waits,
-// because a new leader confirms a row whose delete it has not applied yet.
-func (r *registry) CtrlEvent(hosting.Event, sim.NodeID) {
+// because a new leader confirms a row whose delete it has not applied yet. It ignores a follower that comes or goes,
+// for which the requests of all routers would be a needless burst.
+func (r *registry) CtrlEvent(event hosting.Event, ctrl sim.NodeID) {
+	if event != hosting.LeaderChanged && r.env.LeaderConnected() && ctrl != r.env.ModelController() {
+		return
+	}
 	r.move(model.Establishing, 5*sim.Second, func(t *terminator) bool { return t.state == model.Established })
 }
 

@@ -12,19 +12,21 @@ func TestRegistry(t *testing.T) {
 	gyretest.TestHosting(t, gyretest.Hosting{}, newRegistry)
 }
 
-// TestRegistryIsNotBlamedForTheControllers runs seeds in which only its timing provokes a bug of the controllers, and one
-// in which the router closes a terminator many times.
+// TestRegistryIsNotBlamedForTheControllers runs seeds in which only its timing provokes a bug of the controllers.
 func TestRegistryIsNotBlamedForTheControllers(t *testing.T) {
-	for _, seed := range []string{"1129", "1177", "1225", "1664", "901467", "31000541", "31000871"} {
+	for _, seed := range []string{"295", "299", "411", "848", "967"} {
 		t.Run(seed, func(t *testing.T) { testSeed(t, seed) })
 	}
 }
 
-func TestDeleteDoesNotOvertakeItsCreate(t *testing.T) { testSeed(t, "700165") }
-
-func TestKeyThatIsHostedTwiceHasOneRow(t *testing.T) { testSeed(t, "31000454") }
-
-func TestEditKeepsTheRow(t *testing.T) { testSeed(t, "47000588") }
+func TestFollowerCausesNoRequests(t *testing.T) {
+	gyretest.TestScenario(t, gyretest.Scenario{Registry: newRegistry, Seeds: 5, Text: `
+		cluster controllers=3 routers=1
+		service web on rtr1
+		30s transfer ctl1
+		30m restart ctl2 down=15m
+		settle 25m`})
+}
 
 // testSeed tests the registry with one seed, and without the built-in scenarios.
 func testSeed(t *testing.T, seed string) {

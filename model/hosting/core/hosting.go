@@ -53,6 +53,7 @@ type Registry interface {
 	// CtrlEvent takes an event of the channel to a controller. Events may come late and out of order. Nobody tells a
 	// registry that an operator has deleted a row, so this is the time to have established terminators confirmed again.
 	// Wait a few seconds with that: a new leader confirms a row whose delete it has not applied yet.
+	// While the leader is connected, a follower that comes or goes is no reason, and no-storm counts such requests.
 	CtrlEvent(ev Event, ctrl sim.NodeID)
 	// Expire is called when a timer of Env.Arm fires, Run when a worker of the pool takes a job of Env.Queue, and Task
 	// when a goroutine of Env.Go starts. The worker is occupied until Env.Done.

@@ -22,7 +22,7 @@ const controlSeeds = 3
 type control struct {
 	*Evidence
 	repeats *repeats.Counter
-	unasked *repeats.Counter // see countUnasked
+	watcher *repeats.Counter // see watched
 	runs    []controlRun     // with the seed of the run and the following ones, as far as they were needed
 }
 
@@ -109,12 +109,13 @@ const (
 
 // controlEscapesDelete reports whether an operator's delete of a violation's subject does no harm in the control,
 // merely because of its timing. The release's registry waits before it creates a row, so the delete can miss that row,
-// or come just before a request that creates it again.
+// or come just before a request that creates it again. It is also a matter of timing if the registry under
+// test has had no event after the delete to which it could have reacted.
 func (c *control) controlEscapesDelete(property string) bool {
 	subject := c.Outcome.Report.Verdict(property).Subject
 	own, _ := c.repeats.OperatorDeletes(subject)
 	_, harmful := c.run(0).repeats.OperatorDeletes(subject)
-	return harmful < own
+	return harmful < own || own > 0 && c.watched().HasUnnoticedDelete(subject)
 }
 
 // seesChangeOfIDs reports whether the first wrong answer is that of a lookup while a restarted router's rows are being
@@ -126,14 +127,17 @@ func (c *control) seesChangeOfIDs(property string, isShared bool) bool {
 	if property != "linearizable" || c.Outcome.Report.IllegalLifeCycle {
 		return false
 	}
-	id := c.Outcome.Report.Verdict(property).Subject.Term
-	return c.repeats.CameBesideOldRow(id) || isShared && c.repeats.WentAsOldRow(id)
+	subject := c.Outcome.Report.Verdict(property).Subject
+	return c.repeats.CameBesideOldRow(subject) || isShared && c.repeats.WentAsOldRow(subject)
 }
 
 // isBeyondRegistry reports whether a violation concerns only the controllers' duties: to answer correctly and to delete
 // the rows of a router's earlier process, whose ids the registry does not know. The control may hold merely because it
 // sends its requests at other times.
 func (c *control) isBeyondRegistry(property string) bool {
+	if property == "session-reads" {
+		return true
+	}
 	if property == "linearizable" {
 		return !c.Outcome.Report.IllegalLifeCycle
 	}
@@ -149,17 +153,21 @@ func (c *control) isBeyondRegistry(property string) bool {
 	return false
 }
 
-// countUnasked counts the excesses without the work that the router has asked for, as it does after an edit. No
+// watched returns a counter that also knows what the router has asked of the registry, such as the work of an edit. No
 // message shows that, and the watcher hides the optional methods of a registry, so this takes a run of its own.
-func (c *control) countUnasked() *repeats.Counter {
+func (c *control) watched() *repeats.Counter {
+	if c.watcher != nil {
+		return c.watcher
+	}
 	counter, o := repeats.NewCounter(), c.c.Options
 	o.Observers, o.Checks, o.NoDigest = []sim.Observer[model.Msg]{counter}, nil, false
 	o.Registry = func(release model.Release, env hosting.Env) hosting.Registry {
-		return counter.WatchCloses(c.c.Options.Registry(release, env))
+		return counter.Watch(c.c.Options.Registry(release, env), env)
 	}
 	if out, err := c.c.Run(c.Outcome.Plan, o); err != nil || out.Digest != c.Outcome.Digest {
-		return c.repeats
+		counter = c.repeats
 	}
+	c.watcher = counter
 	return counter
 }
 
@@ -169,10 +177,7 @@ func (c *control) excess(kind repeats.Excess) string {
 	if c.repeats.Most(kind) <= e.Slack {
 		return ""
 	}
-	if c.unasked == nil {
-		c.unasked = c.countUnasked()
-	}
-	count := c.unasked.Most(kind)
+	count := c.watched().Most(kind)
 	isAlike := count <= e.Slack || c.someControl(func(t controlRun) bool {
 		usual = max(usual, t.repeats.Most(kind))
 		return count <= 3*usual+e.Slack

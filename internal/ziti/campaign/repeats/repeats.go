@@ -3,6 +3,8 @@
 package repeats
 
 import (
+	"maps"
+
 	"gyre/checker/verdict"
 	"gyre/model"
 	"gyre/model/hosting"
@@ -47,13 +49,17 @@ type Counter struct {
 	deletes  map[place]int
 	changes  map[hosted]int // how often the router has learned of a change of the service
 
-	closed            map[model.TermID]bool        // by the router, and not requested since; only with WatchCloses
+	closed            map[model.TermID]bool        // by the router, and not requested since; only with Watch
 	states            map[model.TermID]model.State // in the registry
 	deletesByOperator map[deletion]model.State     // with the terminator's state at the commit
 	hasRow            map[model.TermID]bool        // the log has its create, and no delete
 	cameBesideOldRow  map[model.TermID]bool
 	wentAsOldRow      map[model.TermID]bool
 	lives             map[sim.NodeID]uint32 // how often each host has started
+
+	// unnoticed has the rows that the operator has deleted since their registry last had a reason to have them confirmed.
+	// It is nil without Watch.
+	unnoticed map[model.TermID]bool
 }
 
 type hosted struct {
@@ -103,21 +109,59 @@ func NewCounter() *Counter {
 // Most returns the highest count of an excess for any terminator.
 func (c *Counter) Most(kind Excess) int { return c.most[kind] }
 
-// CameBesideOldRow reports whether a terminator's row came while one of an earlier process had its place.
-func (c *Counter) CameBesideOldRow(id model.TermID) bool { return c.cameBesideOldRow[id] }
+// CameBesideOldRow reports whether a subject's row came while one of an earlier process had its place.
+func (c *Counter) CameBesideOldRow(s verdict.Subject) bool { return c.isMarked(c.cameBesideOldRow, s) }
 
-// WentAsOldRow reports whether a terminator's row went after its router had restarted.
-func (c *Counter) WentAsOldRow(id model.TermID) bool { return c.wentAsOldRow[id] }
+// WentAsOldRow reports whether a subject's row went after its router had restarted.
+func (c *Counter) WentAsOldRow(s verdict.Subject) bool { return c.isMarked(c.wentAsOldRow, s) }
 
-// WatchCloses returns a registry that works like r, and tells the counter which terminators the router has closed.
-func (c *Counter) WatchCloses(r hosting.Registry) hosting.Registry { return closeWatcher{r, c} }
+// isMarked reports whether the subject's terminator is marked. A lookup's count may concern no single terminator, and
+// then any terminator of the service will do.
+func (c *Counter) isMarked(marked map[model.TermID]bool, s verdict.Subject) bool {
+	if s.Term != 0 {
+		return marked[s.Term]
+	}
+	for id, isMarked := range marked {
+		if isMarked && c.places[id].isOf(s) {
+			return true
+		}
+	}
+	return false
+}
 
-type closeWatcher struct {
+// Watch returns a registry that works like r, and tells the counter what its router asks of it.
+func (c *Counter) Watch(r hosting.Registry, env hosting.Env) hosting.Registry {
+	if c.unnoticed == nil {
+		c.unnoticed = map[model.TermID]bool{}
+	}
+	return watcher{r, env, c}
+}
+
+type watcher struct {
 	hosting.Registry
+	env     hosting.Env
 	counter *Counter
 }
 
-func (w closeWatcher) Close(key hosting.Key) {
+func (w watcher) Host(key hosting.Key) {
+	w.counter.notice(verdict.Subject{Router: w.env.Self(), Service: key.Service})
+	w.Registry.Host(key)
+}
+
+// CtrlEvent is a reason to have all rows confirmed, with the exception that the contract of a registry makes.
+func (w watcher) CtrlEvent(event hosting.Event, ctrl sim.NodeID) {
+	if event == hosting.LeaderChanged || !w.env.LeaderConnected() || ctrl == w.env.ModelController() {
+		w.counter.notice(verdict.Subject{Router: w.env.Self()})
+	}
+	w.Registry.CtrlEvent(event, ctrl)
+}
+
+// notice records that the registry has a reason to have the rows of a subject confirmed.
+func (c *Counter) notice(s verdict.Subject) {
+	maps.DeleteFunc(c.unnoticed, func(id model.TermID, _ bool) bool { return c.places[id].isOf(s) })
+}
+
+func (w watcher) Close(key hosting.Key) {
 	w.Entries(func(id model.TermID, k hosting.Key, _ model.State) {
 		if k == key {
 			w.counter.closed[id] = true
@@ -245,6 +289,9 @@ func (c *Counter) noteApplied(m *model.Msg) {
 		c.hasRow[id] = false
 		if _, isKnown := c.deletesByOperator[deletion{m.Index, id}]; !isKnown && e.Origin == model.ByOperator {
 			c.deletesByOperator[deletion{m.Index, id}] = c.states[id]
+			if c.unnoticed != nil {
+				c.unnoticed[id] = true
+			}
 		}
 	}
 }
@@ -282,7 +329,7 @@ func (c *Counter) HasOrphanOfPresentProcess() bool {
 // one, and how often the registry had that row as established, so that it had no request under way for it.
 func (c *Counter) OperatorDeletes(s verdict.Subject) (all, established int) {
 	for d, state := range c.deletesByOperator {
-		if p, ok := c.places[d.term]; ok && p.service == s.Service && (s.Router == 0 || p.router == s.Router) {
+		if p, ok := c.places[d.term]; ok && p.isOf(s) {
 			all++
 			if state == model.Established {
 				established++
@@ -290,6 +337,22 @@ func (c *Counter) OperatorDeletes(s verdict.Subject) (all, established int) {
 		}
 	}
 	return all, established
+}
+
+// HasUnnoticedDelete reports whether the operator has deleted a row of a subject, and nothing has happened since that
+// gives its registry a reason to have the row confirmed again. Only a counter with Watch can tell.
+func (c *Counter) HasUnnoticedDelete(s verdict.Subject) bool {
+	for id := range c.unnoticed {
+		if p, ok := c.places[id]; ok && p.isOf(s) {
+			return true
+		}
+	}
+	return false
+}
+
+// isOf reports whether h has the service and the router of a subject, as far as that names them.
+func (h hosted) isOf(s verdict.Subject) bool {
+	return (s.Service == 0 || h.service == s.Service) && (s.Router == 0 || h.router == s.Router)
 }
 
 func (c *Counter) count(kind Excess, n *int) {

@@ -5,6 +5,7 @@ import (
 
 	"gyre/checker/verdict"
 	"gyre/model"
+	"gyre/model/hosting"
 	"gyre/sim"
 )
 
@@ -58,6 +59,66 @@ func TestOperatorsDeleteCountsWithTheStateAtItsCommit(t *testing.T) {
 		note(model.Msg{Kind: model.NoteApplied, Body: entry}) // by a follower
 		if _, got := c.OperatorDeletes(verdict.Subject{Service: 1}); got != want {
 			t.Errorf("%v: %d deletes of an established row, want %d", state, got, want)
+		}
+	}
+}
+
+// A routerEnv is the environment of a router that is connected to the leader, which is node 1.
+type routerEnv struct {
+	hosting.Env
+	self sim.NodeID
+}
+
+func (e routerEnv) Self() sim.NodeID          { return e.self }
+func (routerEnv) LeaderConnected() bool       { return true }
+func (routerEnv) ModelController() sim.NodeID { return 1 }
+
+type idleRegistry struct{ hosting.Registry }
+
+func (idleRegistry) Host(hosting.Key)                    {}
+func (idleRegistry) CtrlEvent(hosting.Event, sim.NodeID) {}
+
+func TestDeleteIsUnnoticedUntilTheRegistryHasAReasonToAsk(t *testing.T) {
+	const leader, follower = 1, 2
+	for name, test := range map[string]struct {
+		router   sim.NodeID
+		event    func(hosting.Registry)
+		isReason bool
+	}{
+		"a new leader":    {4, func(r hosting.Registry) { r.CtrlEvent(hosting.LeaderChanged, follower) }, true},
+		"the leader":      {4, func(r hosting.Registry) { r.CtrlEvent(hosting.Reconnected, leader) }, true},
+		"the service":     {4, func(r hosting.Registry) { r.Host(hosting.Key{Service: 1}) }, true},
+		"a follower":      {4, func(r hosting.Registry) { r.CtrlEvent(hosting.Reconnected, follower) }, false},
+		"another router":  {5, func(r hosting.Registry) { r.CtrlEvent(hosting.Reconnected, leader) }, false},
+		"another service": {4, func(r hosting.Registry) { r.Host(hosting.Key{Service: 2}) }, false},
+	} {
+		c, id, note := countedRow()
+		registry := c.Watch(idleRegistry{}, routerEnv{self: test.router})
+		entry := &model.Entry{Verb: model.DeleteTerms, Origin: model.ByOperator, Terms: []model.TermID{id}}
+		note(model.Msg{Kind: model.NoteApplied, Body: entry})
+		test.event(registry)
+		note(model.Msg{Kind: model.NoteApplied, Body: entry}) // by a follower
+		if got := c.HasUnnoticedDelete(verdict.Subject{Service: 1}); got == test.isReason {
+			t.Errorf("after an event of %s, HasUnnoticedDelete is %t", name, got)
+		}
+		if c.HasUnnoticedDelete(verdict.Subject{Service: 2}) {
+			t.Errorf("after an event of %s, another service has an unnoticed delete", name)
+		}
+	}
+}
+
+func TestSubjectWithoutATerminatorStandsForThoseOfItsService(t *testing.T) {
+	c, old, note := countedRow()
+	id, router := model.NewTermID(4, 2, 1), sim.Stamp{Node: 4}
+	c.Input(router, &sim.Input[model.Msg]{Kind: sim.Boot, Life: 2})
+	create := model.Msg{Kind: model.CreateRequest, Term: id, Service: 1}
+	c.Effect(router, &sim.Effect[model.Msg]{Kind: sim.Send, Msg: create})
+	note(model.Msg{Kind: model.NoteApplied, Body: &model.Entry{Term: id}})
+	for subject, want := range map[verdict.Subject]bool{
+		{Service: 1, Term: id}: true, {Service: 1}: true, {Service: 1, Term: old}: false, {Service: 2}: false,
+	} {
+		if got := c.CameBesideOldRow(subject); got != want {
+			t.Errorf("%+v: CameBesideOldRow is %t", subject, got)
 		}
 	}
 }
