@@ -18,7 +18,7 @@ import (
 // outage is the property that a run with an outage violates.
 const outage = "reachable"
 
-// DefaultSize is the number of generated scenarios, with which a ranking takes about four CPU minutes.
+// DefaultSize is the number of generated scenarios, with which a ranking takes about seven CPU minutes.
 const DefaultSize = 2000
 
 // Config describes a ranking.
@@ -147,9 +147,13 @@ func (c Config) bestAddition(ctx context.Context, left sample, set []model.Switc
 	return best, nil
 }
 
+// sample runs generated scenarios without fixes. It makes no experiments on their excuses, which for a large cluster
+// can cost a hundred runs, and would be repeated with each fix.
 func (c Config) sample(ctx context.Context, first sim.Seed) (s sample, err error) {
 	for n := range sim.Seed(c.Size) {
-		s = append(s, &compare.Pair{Case: suite.Generated(first + n)})
+		p := &compare.Pair{Case: suite.Generated(first + n)}
+		p.Case.Bare = true
+		s = append(s, p)
 	}
 	s, err = c.run(ctx, s)
 	for _, p := range s {
