@@ -7,6 +7,7 @@ import (
 	"strings"
 	"testing"
 
+	"gyre/checker"
 	"gyre/internal/parallel"
 	"gyre/internal/testkit/check"
 	"gyre/internal/testkit/longtest"
@@ -175,11 +176,14 @@ func couldWriteDuringOutage(t *testing.T, o *play.Outcome) bool {
 	harm := o.Report.Harm
 	probe := &writeProbe{from: harm.OutageFrom.Add(sim.Second), until: harm.OutageFrom.Add(harm.Outage - extraOutage)}
 	// It does not matter who can write while not even the reference can serve.
-	switch shared := runReference(t, o.Plan).Report.Harm; {
-	case shared.OutageFrom == harm.OutageFrom:
-		probe.from = probe.from.Add(shared.Outage)
-	case shared.OutageFrom > probe.from && shared.OutageFrom.Add(shared.Outage) >= probe.until:
-		probe.until = min(probe.until, shared.OutageFrom)
+	for _, shared := range runReference(t, o.Plan).Report.Harm.LongOutages {
+		switch {
+		case shared.Service != harm.Service:
+		case shared.From == harm.OutageFrom:
+			probe.from = max(probe.from, shared.To.Add(sim.Second))
+		case shared.From > harm.OutageFrom && shared.To >= probe.until:
+			probe.until = min(probe.until, shared.From)
+		}
 	}
 	if harm.Recreations == 0 || probe.until.Sub(probe.from) < 5*sim.Second {
 		return true
@@ -253,13 +257,19 @@ func isWorseThanReference(t *testing.T, o *play.Outcome) (reference *play.Outcom
 // exceeds reports whether o has done much more harm than another run. Each outside event explains one delete.
 func exceeds(o, other *play.Outcome) bool {
 	a, b := o.Report.Harm, other.Report.Harm
-	for _, outage := range b.LongOutages {
-		if outage.From == a.OutageFrom && outage.Service == a.Service { // Harm.Outage leaves out the first minute of a service.
-			b.Outage = max(b.Outage, outage.Length())
+	// The other run may have the same outage in parts. Also, Harm.Outage leaves out the first minute of a service.
+	var shared sim.Duration
+	from, to := a.OutageFrom, a.OutageFrom.Add(a.Outage)
+	for _, outage := range slices.SortedFunc(slices.Values(b.LongOutages), byStart) {
+		if end := min(outage.To, to); outage.Service == a.Service && end > max(outage.From, from) {
+			shared, from = shared+end.Sub(max(outage.From, from)), end
 		}
 	}
+	b.Outage = max(b.Outage, shared)
 	return a.Outage > b.Outage+extraOutage || a.Recreations > b.Recreations+o.Report.Causes+extraDeletes
 }
+
+func byStart(a, b checker.LongOutage) int { return cmp.Compare(a.From, b.From) }
 
 func TestWriteProbeTellsWhetherAFaultPreventsWrites(t *testing.T) {
 	for fault, want := range map[string]bool{"read-only on": false, "crash ctl1,ctl2": false, "cut rtr1<->controllers": true} {
