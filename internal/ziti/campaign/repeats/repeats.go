@@ -144,21 +144,21 @@ type watcher struct {
 }
 
 func (w watcher) Host(key hosting.Key) {
-	w.counter.notice(verdict.Subject{Router: w.env.Self(), Service: key.Service})
+	w.counter.notice(func(h hosted) bool { return h == hosted{w.env.Self(), key.Service} })
 	w.Registry.Host(key)
 }
 
 // CtrlEvent is a reason to have all rows confirmed, with the exception that the contract of a registry makes.
 func (w watcher) CtrlEvent(event hosting.Event, ctrl sim.NodeID) {
 	if event == hosting.LeaderChanged || !w.env.LeaderConnected() || ctrl == w.env.ModelController() {
-		w.counter.notice(verdict.Subject{Router: w.env.Self()})
+		w.counter.notice(func(h hosted) bool { return h.router == w.env.Self() })
 	}
 	w.Registry.CtrlEvent(event, ctrl)
 }
 
-// notice records that the registry has a reason to have the rows of a subject confirmed.
-func (c *Counter) notice(s verdict.Subject) {
-	maps.DeleteFunc(c.unnoticed, func(id model.TermID, _ bool) bool { return c.places[id].isOf(s) })
+// notice records that the registry has a reason to have the rows that match confirmed.
+func (c *Counter) notice(matches func(hosted) bool) {
+	maps.DeleteFunc(c.unnoticed, func(id model.TermID, _ bool) bool { return matches(c.places[id].hosted) })
 }
 
 func (w watcher) Close(key hosting.Key) {
@@ -350,9 +350,9 @@ func (c *Counter) HasUnnoticedDelete(s verdict.Subject) bool {
 	return false
 }
 
-// isOf reports whether h has the service and the router of a subject, as far as that names them.
+// isOf reports whether h has a subject's service, and its router if the subject names one.
 func (h hosted) isOf(s verdict.Subject) bool {
-	return (s.Service == 0 || h.service == s.Service) && (s.Router == 0 || h.router == s.Router)
+	return h.service == s.Service && (s.Router == 0 || h.router == s.Router)
 }
 
 func (c *Counter) count(kind Excess, n *int) {

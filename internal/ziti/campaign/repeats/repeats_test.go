@@ -42,6 +42,7 @@ func TestOperatorsDeleteReachesOnlyItsTerminator(t *testing.T) {
 	note(model.Msg{Kind: model.NoteApplied, Body: entry})
 	for subject, want := range map[verdict.Subject]int{
 		{Router: 4, Service: 1}: 1, {Service: 1}: 1, {Router: 5, Service: 1}: 0, {Router: 4, Service: 2}: 0,
+		{Router: 4}: 0,
 	} {
 		if got, _ := c.OperatorDeletes(subject); got != want {
 			t.Errorf("%+v: %d deletes, want %d", subject, got, want)
