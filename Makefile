@@ -11,7 +11,7 @@ test: ## the fast tests
 race: ## the race detector, for the packages that use goroutines
 	.ci/weekly race
 
-update: ## record the model's runs again after an intended change; then review git diff
+update: ## accept an intended change of the model; then review git diff
 	.ci/update
 
 lint: ## what the house rules do not check

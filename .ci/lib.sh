@@ -88,14 +88,20 @@ digests() { # the run's JSON has nothing in it that depends on the machine, so a
 	note "$* $(grep -o '"digest":"[^"]*"' "$scratch/now.json" | tr '\n' ' ')"
 }
 
-# recorded_runs prints the hashes of the files that record the runs of the releases. .ci/update writes them to
-# .ci/update.stamp when it has finished.
-recorded_runs() { git hash-object scenarios/testdata/{frozen.txt,runs.sum,generated.txt}; }
+# write_runs DIR FILE [FLAG...] writes a line for each of many runs of the model in the checkout DIR. The flags are for go
+# test.
+write_runs() {
+	go -C "$1" test -trimpath -vet=off -count 1 -timeout 60m ./scenarios -run '^TestOneSeedGivesOneRun$' "${@:3}" -gyre.runs "$2"
+	[ -s "$2" ] || die "no runs were written in $1"
+}
 
-# check_update_stamp fails if the runs have been recorded without the output that only slow tests compare.
-check_update_stamp() {
-	recorded_runs | cmp -s .ci/update.stamp ||
-		die "the model's runs have changed since .ci/update last finished: run it, to renew the expectations of all scenarios too"
+# report_time makes the script print its elapsed time and the CPU time of all that it has started, when it exits.
+report_time() { trap 'print_time; rm -rf "$scratch"' EXIT; }
+
+print_time() {
+	times >"$scratch/times" # In a pipeline, it would give the times of a new shell.
+	awk -F'[ms ]' -v name=".ci/${0##*/}" -v elapsed="$SECONDS" '{ cpu += $1 + $2 / 60 + $4 + $5 / 60 }
+		END { printf "\n=== %s took %.1f minutes, and %.1f CPU minutes\n", name, elapsed / 60, cpu }' "$scratch/times"
 }
 
 # concurrent_packages prints the packages that start goroutines. TestTidy keeps them out of sim, model, checker and

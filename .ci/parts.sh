@@ -22,6 +22,7 @@ run_parts() {
 	for part in "$@"; do
 		list_parts | grep -xF -- "$part" >/dev/null || die "there is no part '$part' (have: $(list_parts | xargs))"
 	done
+	report_time
 	if [ $# -eq 1 ]; then
 		"part_${1//-/_}"
 		step "$1 has passed"

@@ -20,7 +20,7 @@ var update = flag.Bool("update", false, "accept the changes of recordings that s
 
 // TestCorpus replays each file in a subtest with its name. A regression test must pass or be accepted, and a recording
 // must show its bug, unless a correction of its own fixes has removed that. Whether its run is still the same is for
-// TestReleasesAreFrozen in package scenarios to say.
+// .ci/same-runs to say.
 func TestCorpus(t *testing.T) {
 	files, err := corpus.Find([]string{"."})
 	if err != nil || len(files) == 0 {

@@ -11,7 +11,6 @@ import (
 	"gyre/model"
 	"gyre/scenarios/corpusfile"
 	"gyre/scenarios/plan"
-	"gyre/sim"
 )
 
 // Each line of the file is part of a scenario, with semicolons between its lines, and the result is the complete error
@@ -35,34 +34,6 @@ func TestParserMatchesGoldenResults(t *testing.T) {
 			strings.TrimPrefix(oneLineScenario(p), header), p.Options(), p.OwnVersion(), p.NamesVersions(),
 			p.OtherReleases(model.Ziti210, &params), len(p.Algorithms()))
 	})
-}
-
-// goldenDrops hashes a scenario without some of its nodes. That renumbers the others in every line that names them.
-func goldenDrops(t *testing.T, words []string, _ sim.Seed) string {
-	p, err := goldenPlan(words[0], model.Newest())
-	if err != nil {
-		t.Fatal(err)
-	}
-	r := goldenResult{input: words}
-	for _, kind := range []struct {
-		name  string
-		count int
-		drop  func(p *plan.Plan, from, to int)
-	}{
-		{"controllers", p.Controllers + p.Spares, (*plan.Plan).DropControllers},
-		{"routers", p.Routers, (*plan.Plan).DropRouters},
-		{"sdks", len(p.SDKs), (*plan.Plan).DropSDKs},
-	} {
-		var smaller []string
-		for n := 1; n <= min(kind.count, 4) && kind.count > 1; n++ {
-			q := p.Clone()
-			kind.drop(q, n-1, n)
-			smaller = append(smaller, oneLineScenario(q))
-		}
-		r.addHash(kind.name, smaller)
-	}
-	r.addHash("original", oneLineScenario(p))
-	return r.text(t)
 }
 
 // Each line of the file replaces the first line of a corpus file that begins with its first word by the other words,
@@ -107,15 +78,15 @@ func TestVersionsMatchGoldenResults(t *testing.T) {
 	all := facts.All()
 	checkGolden(t, "testdata/versions.txt", func(t *testing.T, words []string) string {
 		program, version := words[0], words[1]
-		r := goldenResult{input: words}
+		var line strings.Builder
 		nearest, knowledge := facts.Known(program, version)
 		sdk, built := facts.SDKOf(program, version)
-		r.addf("nearest=%q/%d sdk=%q/%q", nearest, knowledge, sdk, built)
+		fmt.Fprintf(&line, "nearest=%q/%d sdk=%q/%q ", nearest, knowledge, sdk, built)
 		if program == "ziti" {
 			a, note, ok := model.ForVersion(version, words[2:]...)
-			r.addf("%t %q %q %v", ok, a.Name, note, model.SettingsOf(version, words[2:]...))
+			fmt.Fprintf(&line, "%t %q %q %v ", ok, a.Name, note, model.SettingsOf(version, words[2:]...))
 			if ok {
-				r.addf("lacking=%v surplus=%v", model.BugsOf(model.LackingBugs(version)...),
+				fmt.Fprintf(&line, "lacking=%v surplus=%v ", model.BugsOf(model.LackingBugs(version)...),
 					model.BugsOf(model.SurplusBugs(version)...))
 			}
 		} else {
@@ -124,8 +95,8 @@ func TestVersionsMatchGoldenResults(t *testing.T) {
 			for _, f := range client.Switches().List() {
 				faults |= 1 << f.(model.ClientFault)
 			}
-			r.addf("{Name:%s Kind:%d Tunneler:%t Faults:%d Program:%s Version:%s Max:%d} %v", client.Name, client.Kind,
-				client.Tunneler, faults, client.Program, client.Version, client.Max, err)
+			fmt.Fprintf(&line, "{Name:%s Kind:%d Tunneler:%t Faults:%d Program:%s Version:%s Max:%d} %v ",
+				client.Name, client.Kind, client.Tunneler, faults, client.Program, client.Version, client.Max, err)
 		}
 		var answers []any
 		for _, f := range all {
@@ -136,7 +107,6 @@ func TestVersionsMatchGoldenResults(t *testing.T) {
 				answers = append(answers, "before "+f.ID)
 			}
 		}
-		r.addHash("facts", answers)
-		return r.text(t)
+		return line.String() + "facts:" + hashOf(t, answers)
 	})
 }

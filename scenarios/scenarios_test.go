@@ -3,11 +3,12 @@ package scenarios_test
 import (
 	"flag"
 	"os"
+	"slices"
 	"strings"
-	"sync"
 	"testing"
 
 	"gyre/internal/testkit/longtest"
+	"gyre/internal/ziti/campaign/drift"
 	"gyre/model"
 	"gyre/scenarios"
 	"gyre/scenarios/plan"
@@ -15,10 +16,10 @@ import (
 	"gyre/sim"
 )
 
-var update = flag.Bool("update", false, "record the runs of the model again, and the other golden files")
+var update = flag.Bool("update", false, "write the expectations of the scenarios and the golden files again")
 
-// Every scenario must get the verdicts that its file expects, with every algorithm. TestReleasesAreFrozen compares the
-// details, such as times, and -update writes both. The sample uses one algorithm for each scenario, in turn.
+// Every scenario must get the verdicts that its file expects, with every algorithm. The sample uses one algorithm for
+// each scenario, in turn.
 func TestScenariosMeetExpectations(t *testing.T) {
 	for i, f := range scenarios.Builtin() {
 		t.Run(f.Name, func(t *testing.T) {
@@ -67,14 +68,8 @@ func checkExpectations(t *testing.T, o *play.Outcome) {
 	}
 }
 
-// builtinOutcomes has the result of outcomesOfBuiltin by its argument, for the two tests that need it.
-var builtinOutcomes sync.Map
-
 // outcomesOfBuiltin returns the runs of the i-th built-in scenario.
 func outcomesOfBuiltin(t *testing.T, i int) (outcomes []*play.Outcome) {
-	if cached, ok := builtinOutcomes.Load(i); ok {
-		return cached.([]*play.Outcome)
-	}
 	f := scenarios.Builtin()[i]
 	p, err := plan.Parse(f.Name, f.Text)
 	if err != nil {
@@ -87,7 +82,6 @@ func outcomesOfBuiltin(t *testing.T, i int) (outcomes []*play.Outcome) {
 	for _, a := range algorithms {
 		outcomes = append(outcomes, runBuiltin(t, p, a, p.Seed, *update))
 	}
-	builtinOutcomes.Store(i, outcomes)
 	return outcomes
 }
 
@@ -130,27 +124,43 @@ func nearbyExpectations(t *testing.T, o *play.Outcome) func(sim.Seed) string {
 	}
 }
 
-// compareExpectations compares the runs of the built-in scenarios with all that their files expect.
-func (c *changes) compareExpectations(t *testing.T) {
-	for i, f := range scenarios.Builtin() {
-		outcomes := outcomesOfBuiltin(t, i)
-		for _, o := range outcomes {
-			if _, isOld := o.Plan.Want(o.Plan.Expect[0].Property, o.Algorithm.Name); !isOld && *update {
-				continue // It is a run of a new release.
-			}
-			was, is := expectedResults(o)
-			c.add(f.Name+" in "+o.Algorithm.Name, was, is, nearbyExpectations(t, o))
-		}
-		if *update {
-			updateExpectations(t, f, outcomes)
-		}
-	}
-}
-
 func updateExpectations(t *testing.T, f scenarios.File, outcomes []*play.Outcome) {
 	if text := play.Update(f.Text, outcomes...); text != f.Text {
 		if err := os.WriteFile("stories/"+f.Name+".txt", []byte(text), 0o644); err != nil {
 			t.Fatal(err)
 		}
 	}
+}
+
+// A result is what is recorded of a run.
+type result struct {
+	text    string // all of it, or a digest
+	verdict string // a word for each property that does not hold
+}
+
+// hasMoved reports whether each word in which two verdicts differ is as it was with some nearby seed.
+func hasMoved(was, is string, nearby func(n sim.Seed) string) bool {
+	differing := strings.Fields(was + " " + is)
+	has := func(verdict, word string) bool { return slices.Contains(strings.Fields(verdict), word) }
+	for n := sim.Seed(1); ; n++ {
+		differing = slices.DeleteFunc(differing, func(word string) bool { return has(is, word) == has(was, word) })
+		if len(differing) == 0 || nearby == nil || n > drift.NearbySeeds {
+			return len(differing) == 0
+		}
+		is = nearby(n)
+	}
+}
+
+// withSomeSeed reports whether a scenario shows something with its own seed or a later one. A test that expects a race
+// needs it, since any edit of the model may change which seeds have that.
+func withSomeSeed(p *plan.Plan, shows func(p *plan.Plan) bool) bool {
+	const seeds = 600 // The rarest of these races needs about one seed in a hundred.
+	for n := range sim.Seed(seeds) {
+		nearby := p.Clone()
+		nearby.Seed += n
+		if shows(nearby) {
+			return true
+		}
+	}
+	return false
 }
