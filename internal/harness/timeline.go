@@ -104,7 +104,8 @@ type Timeline[W World] struct {
 // An Attempt is one execution of a directive.
 type Attempt struct {
 	Step      *Directive
-	IsSkipped bool // some part of it could not be carried out
+	IsSkipped bool   // some part of it could not be carried out
+	LeftOut   string // why no run can carry out some part of it, or ""
 }
 
 type scheduledAction struct {
@@ -200,6 +201,13 @@ func (t *Timeline[W]) Advance(end sim.Time, proceed func() bool) (bool, error) {
 			do()
 		}
 	}
+}
+
+// LeaveOut records that the simulation cannot do what the current directive asks for, whatever the seed. It returns
+// why, for the result of Row.On.
+func (t *Timeline[W]) LeaveOut(target Target, why string) string {
+	t.Current.LeftOut = t.resolver.HostName(target.Host) + " " + why
+	return why
 }
 
 // Skip records that something could not be carried out.

@@ -171,3 +171,16 @@ func (o *Outcome) Missed() (steps []string) {
 	}
 	return steps
 }
+
+// LeftOut returns the first step of each verb that the model cannot carry out in full with any seed, as when it lacks
+// that operation for a client. Each has the form of the entries of Skipped.
+func (o *Outcome) LeftOut() (steps []string) {
+	isListed := map[string]bool{}
+	for _, a := range o.attempts {
+		if a.LeftOut != "" && !isListed[a.Step.Verb] {
+			isListed[a.Step.Verb] = true
+			steps = append(steps, sim.Duration(a.Step.At).String()+" "+plan.Text(a.Step)+": "+a.LeftOut)
+		}
+	}
+	return steps
+}

@@ -146,7 +146,7 @@ func editDirectives() []row {
 			Reason: "no release runs it: see scenarios/gossip/cost.txt",
 			On: func(c *Cluster, _ *directive, t target) string {
 				if !c.config.Gossips() {
-					return "has precedences in ziti-gossip only"
+					return c.Timeline.LeaveOut(t, "has precedences in ziti-gossip only")
 				}
 				c.write(model.Entry{Verb: model.Drain, Service: model.ServiceID(t.Service), Router: t.Host})
 				return ""
@@ -247,6 +247,8 @@ func processDirectives() []row {
 				// Run only selects the release for the next start.
 				if why == "" {
 					c.Run(t.Host, d.Word)
+				} else if slices.Contains(d.Nodes, c.config.Names.Nodes[t.Host]) { // It would join with its old version.
+					c.Timeline.LeaveOut(t, why)
 				}
 				return why
 			},
@@ -264,8 +266,12 @@ func diskDirectives() []row {
 			Text: "The cluster gets the database of that long ago, and all controllers restart. copied: somebody has put an " +
 				"old file in place, so routers are not told that it is another one.",
 			Reason: "a report does, ziti-3021",
-			On: func(c *Cluster, d *directive, _ target) string {
-				return c.restore(d.Span, d.Word != "" /* copied */)
+			On: func(c *Cluster, d *directive, t target) string {
+				if c.Now().Add(-d.Span) <= 0 {
+					return c.Timeline.LeaveOut(t, "has no database from before the start")
+				}
+				c.restore(d.Span, d.Word != "" /* copied */)
+				return ""
 			},
 		},
 		harness.Wipe[*Cluster]("ROUTERS"),

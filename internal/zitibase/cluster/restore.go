@@ -20,15 +20,11 @@ type policyChange struct {
 // restore gives the cluster the database that it had some time ago (ziti agent controller restore-from-db): the
 // policies are as they were, terminators that are younger are gone, and all controllers restart. Terminators that were
 // deleted since do not come back, because OpenZiti's controllers delete them again as soon as their router connects.
-// The result is the reason why nothing changed, or "".
 //
 // If copied is set, somebody has put an old database file in place instead. Routers are then not told that it is
 // another database, although its index is lower than what they have (ziti#3021).
-func (c *Cluster) restore(ago sim.Duration, copied bool) string {
+func (c *Cluster) restore(ago sim.Duration, copied bool) {
 	backupTime := c.Now().Add(-ago)
-	if backupTime <= 0 {
-		return "has no database from before the start"
-	}
 	for _, old := range c.policies.asOf(backupTime) {
 		c.revertPolicies(old, copied)
 	}
@@ -36,7 +32,6 @@ func (c *Cluster) restore(ago sim.Duration, copied bool) string {
 	c.enqueue(subject{}, "restore", model.Msg{Kind: model.OpEntry, Index: uint64(backupTime),
 		Body: &model.Entry{Verb: model.DeleteTerms}})
 	c.Timeline.Add(c.Now().Add(sim.Second), c.restartControllers)
-	return ""
 }
 
 // revertPolicies sets the two policies of one service on one router back to old: how many terminators the router should

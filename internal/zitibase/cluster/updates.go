@@ -36,7 +36,7 @@ func updateDirectives() []row {
 			Reason: "a documented bug does, S74",
 			On: func(c *Cluster, _ *directive, t target) string {
 				if c.config.Gossips() {
-					return noUpdatesInGossip
+					return c.Timeline.LeaveOut(t, noUpdatesInGossip)
 				}
 				return c.sendCommands(t.Host, model.OpRekey)
 			},
@@ -50,13 +50,13 @@ func (c *Cluster) update(t target, u attr.Update) string {
 	program := slices.Index(c.config.SDKs, t.Host)
 	switch {
 	case c.config.Gossips():
-		return noUpdatesInGossip
+		return c.Timeline.LeaveOut(t, noUpdatesInGossip)
 	case !c.Up(t.Host):
 		return "is down"
 	case program < 0 && c.policies.hosted[key] == 0, program >= 0 && c.config.Hosted[program].Service != key.service:
 		return "does not host it"
 	case program >= 0 && c.config.Hosted[program].Client.Kind != model.GoClient:
-		return "does not use sdk-golang, the only SDK whose updates are modelled"
+		return c.Timeline.LeaveOut(t, "does not use sdk-golang, the only SDK whose updates are modelled")
 	}
 	c.Command(t.Host, model.Msg{Kind: model.OpUpdate, Service: key.service, Body: &u})
 	return ""

@@ -171,6 +171,10 @@ func (f *compareFlags) compare(ctx context.Context, cmd *cobra.Command, progress
 	if err := f.compareSides(ctx, cmd, c, cases, progress); err != nil {
 		return nil, err
 	}
+	if cmd.Flags().NArg() > 0 && c.Skipped > 0 {
+		fmt.Fprintln(cmd.ErrOrStderr(), "gyre:", cli.Omit(cmd.Context(), "%s", c.Why))
+		c.Outcome = cli.Worse(c.Outcome, cli.Inconclusive)
+	}
 	if c.base != nil && !cmd.Flags().Changed("algorithm") {
 		return f.compareOthers(ctx, cmd, c, cases, progress)
 	}

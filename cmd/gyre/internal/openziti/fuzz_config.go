@@ -3,6 +3,7 @@ package openziti
 import (
 	"cmp"
 	"errors"
+	"fmt"
 	"slices"
 	"strings"
 
@@ -14,6 +15,7 @@ import (
 	"gyre/internal/shard"
 	"gyre/internal/ziti/campaign/corpus"
 	"gyre/internal/ziti/campaign/fuzz"
+	"gyre/internal/ziti/campaign/small"
 	"gyre/model"
 	"gyre/scenarios/plan"
 	"gyre/sim"
@@ -39,6 +41,9 @@ func (f *FuzzFlags) campaignConfig(cmd *cobra.Command) (fuzz.Config, error) {
 		return config, err
 	}
 	if err := f.loadScenarioAndAlgorithms(&config); err != nil {
+		return config, err
+	}
+	if err := f.dropUnableAlgorithms(cmd, &config); err != nil {
 		return config, err
 	}
 	if err := f.resolveSettings(cmd, &config); err != nil {
@@ -152,13 +157,33 @@ func (f *FuzzFlags) loadScenarioAndAlgorithms(c *fuzz.Config) (err error) {
 	if err != nil && resumes && !f.Asked("scenario") {
 		return cli.Usage("--resume: %w\nif the scenario of the campaign has moved, name it with --scenario", err)
 	}
-	if err == nil && c.Scenario != nil && (!f.Asked("algorithm") || f.algorithm == "all") {
-		cannotRun := func(a model.Algorithm) bool { return c.Scenario.Plays(a) != nil }
-		if able := slices.DeleteFunc(slices.Clone(c.Algorithms), cannotRun); len(able) > 0 {
-			c.Algorithms = able
+	return err
+}
+
+// dropUnableAlgorithms removes from c the algorithms that Gyre has added, and that cannot run the user's scenario. It
+// refuses one that the user has named if that would skip the scenario, or the whole of --strategy small.
+func (f *FuzzFlags) dropUnableAlgorithms(cmd *cobra.Command, c *fuzz.Config) error {
+	isNamed := f.areNamed(cmd)
+	var able []model.Algorithm
+	var skipped []error
+	for _, a := range c.Algorithms {
+		if isNamed && c.Strategy == "small" && !small.RunsIn(a) {
+			return cli.Usage("--strategy small: each of its scenarios has a program, which %s does not support", a.Name)
+		}
+		if err := cmp.Or(c.Scenario, new(plan.Plan)).Plays(a); err != nil {
+			skipped = append(skipped, err)
+		} else {
+			able = append(able, a)
 		}
 	}
-	return err
+	if skipped != nil && (isNamed || able == nil) {
+		return cli.Usage("%w", skipped[0])
+	}
+	for _, err := range skipped {
+		fmt.Fprintln(cmd.ErrOrStderr(), "gyre:", cli.Remark(cli.NotApplicable, "skipped: %v", err))
+	}
+	c.Algorithms = able
+	return nil
 }
 
 // resolveSettings stores in c the settings of the model that the campaign runs with. An OpenZiti version in --algorithm

@@ -73,11 +73,28 @@ func (v *algorithmFlags) algorithms(cmd *cobra.Command) ([]model.Algorithm, erro
 			firstErr = err
 		}
 	}
-	namedByUser := cmd.Flags().Changed("algorithm") && v.algorithm != "all"
-	if firstErr != nil && (len(variants) == 0 || namedByUser) {
+	if firstErr != nil && (len(variants) == 0 || v.areNamed(cmd)) {
 		return nil, cli.Usage("--bug, --without: %w", firstErr)
 	}
 	return variants, nil
+}
+
+// areNamed reports whether the user has named each of the algorithms.
+func (v *algorithmFlags) areNamed(cmd *cobra.Command) bool {
+	return cmd.Flags().Changed("algorithm") && v.algorithm != "all"
+}
+
+// checkCanRun refuses an algorithm that the user has named, and that cannot run p. If Gyre has added it, a note says
+// that it is skipped.
+func (v *algorithmFlags) checkCanRun(cmd *cobra.Command, p *plan.Plan, all []play.Options) error {
+	for _, o := range all {
+		if err := p.Plays(o.Algorithm); err != nil && v.areNamed(cmd) {
+			return cli.Usage("%w", err)
+		} else if err != nil {
+			fmt.Fprintln(cmd.ErrOrStderr(), "gyre:", cli.Remark(cli.NotApplicable, "skipped: %v", err))
+		}
+	}
+	return nil
 }
 
 // defaultAlgorithms returns the default of --algorithm for a scenario. If the scenario's expectations name exactly one

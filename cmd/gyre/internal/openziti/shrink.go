@@ -132,6 +132,9 @@ func (f *ShrinkFlags) findViolation(cmd *cobra.Command, job *shrinkfile.Job) err
 		f.algorithm = defaultAlgorithms(job.Plan, "all")
 	}
 	releases, err := f.runOptions(cmd, job.Plan)
+	if err == nil {
+		err = f.checkCanRun(cmd, job.Plan, releases)
+	}
 	if err != nil {
 		return err
 	}

@@ -143,6 +143,9 @@ func (f *sweepFlags) newMap(cmd *cobra.Command, p *plan.Plan) (*sweep.Map, error
 		return nil, cli.Usage("--columns %d --rows %d: write numbers from 1 to %d", f.columns, f.rows, maxAxisValues)
 	}
 	all, err := f.runOptions(cmd, p)
+	if err == nil {
+		err = f.checkCanRun(cmd, p, all)
+	}
 	if err != nil {
 		return nil, err
 	}

@@ -209,18 +209,24 @@ func (s *subject) Unfinished() (problems []campaign.Problem) {
 // scenarioGaps returns a problem for each thing that the user's scenario asks for, and that its runs leave out. The
 // variations cannot tell, since they change its steps and add others, so the scenario runs as it is.
 func (c *Config) scenarioGaps() (problems []campaign.Problem) {
-	if c.Scenario == nil || len(c.Scenario.Expect) > 0 {
+	if c.Scenario == nil {
 		return nil
 	}
-	var exercised vacuity.Tally
-	for n := 0; n == 0 || n < trial.Careful.Seeds && exercised.Gaps(c.Scenario) != nil; n++ {
-		options := play.Options{Algorithm: c.Algorithms[len(c.Algorithms)-1], Seed: new(c.First + sim.Seed(n))}
-		options.NoDigest, options.Lean, options.Hush = true, true, true
-		if o, err := c.runTrial(c.Scenario, options); err == nil { // The search has reported an error.
-			exercised.Add(o)
+	gaps := vacuity.Dropped(c.Scenario, nil)
+	for _, a := range c.algorithmsFor(c.Scenario) {
+		var exercised vacuity.Tally
+		for n := 0; n == 0 || n < trial.Careful.Seeds && exercised.Gaps(c.Scenario) != nil; n++ {
+			options := play.Options{Algorithm: a, Seed: new(c.First + sim.Seed(n)), NoDigest: true, Lean: true, Hush: true}
+			if o, err := c.runTrial(c.Scenario, options); err == nil { // The search has reported an error.
+				exercised.Add(o)
+			}
+		}
+		if missed := exercised.Gaps(c.Scenario); missed != nil { // The other algorithms would mostly say the same.
+			gaps = append(gaps, missed...)
+			break
 		}
 	}
-	for _, gap := range append(vacuity.Dropped(c.Scenario, nil), exercised.Gaps(c.Scenario)...) {
+	for _, gap := range gaps {
 		problems = append(problems, campaign.Problem{
 			Outcome: cli.Inconclusive, Name: c.Scenario.Name, Detail: c.Scenario.Name + ": " + gap.Why,
 			Reason: "their runs leave out something that they ask for", Remedy: "Change the scenario.",

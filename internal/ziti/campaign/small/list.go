@@ -125,6 +125,9 @@ func (c *topology) distinctSteps() (active, idle []steps.Step) {
 	return active, idle
 }
 
+// RunsIn reports whether an algorithm can run the scenarios, each of which has a program.
+func RunsIn(a model.Algorithm) bool { return (&plan.Plan{SDKs: []plan.SDKs{{}}}).Plays(a) == nil }
+
 // Pairs returns the number of scenarios that have one or two steps.
 func Pairs() int { return byLength()[0].Len + byLength()[1].Len }
 

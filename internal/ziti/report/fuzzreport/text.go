@@ -20,6 +20,7 @@ import (
 	"gyre/internal/ziti/campaign/explanation"
 	"gyre/internal/ziti/campaign/fuzz"
 	"gyre/internal/ziti/campaign/judge"
+	"gyre/internal/ziti/campaign/small"
 	"gyre/sim"
 )
 
@@ -224,6 +225,11 @@ func (p *Printer) Summary(r *fuzz.Result) {
 	}
 	if r.Small.Runs > 0 {
 		p.printField("covered", "%s", r.Small)
+		for _, a := range p.Config.Algorithms {
+			if !small.RunsIn(a) {
+				p.printField("skipped", "all of those in %s, which has no programs", a.Name)
+			}
+		}
 	}
 	if r.Drills > 0 {
 		p.printField("also", "%d fresh drills, and %d short scenarios", r.Drills, r.Extras)

@@ -86,7 +86,7 @@ func (t *Votes) Add(d *judge.Decision) {
 	}
 	t.exercised.Add(d.Outcome)
 	t.Unknown = t.unknown
-	if p := d.Outcome.Plan; len(p.Expect) == 0 && t.exercised.Gaps(p) != nil {
+	if t.exercised.Gaps(d.Outcome.Plan) != nil {
 		t.Unknown = t.runs
 	}
 }
