@@ -3,7 +3,6 @@ package scenarios_test
 import (
 	"flag"
 	"os"
-	"slices"
 	"strings"
 	"testing"
 
@@ -43,14 +42,13 @@ func checkExpectations(t *testing.T, o *play.Outcome) {
 	if o.Fault != nil {
 		t.Errorf("%s: %v (seed %s, step %d)", algorithm, o.Fault, o.Seed, o.Events)
 	}
-	// In a run that has drifted, an election may happen to do what a directive was to.
-	was, is := expectedResults(o)
+	// With another seed, an election may happen to do what a directive was to.
 	carriesOutAll := func(p *plan.Plan) bool {
 		o := runBuiltin(t, p, o.Algorithm, p.Seed, true)
 		return len(o.Skipped)+len(o.Idle) == len(o.FailedCalls)
 	}
 	// Skipped also lists the calls that were made and have failed.
-	if len(o.Skipped) > len(o.FailedCalls) || len(o.Idle) > 0 && (was == is || !withSomeSeed(p, carriesOutAll)) {
+	if len(o.Skipped) > len(o.FailedCalls) || len(o.Idle) > 0 && !withSomeSeed(p, carriesOutAll) {
 		t.Errorf("%s: not carried out: %s", algorithm, append(o.Skipped, o.Idle...))
 	}
 	for _, e := range p.Expect {
@@ -58,14 +56,18 @@ func checkExpectations(t *testing.T, o *play.Outcome) {
 			t.Errorf("%s.txt:%d: nothing is expected of %s", p.Name, e.Line, algorithm)
 		}
 	}
-	if hasMoved(was.verdict, is.verdict, nearbyExpectations(t, o)) {
-		return
+	mismatches, _ := compareWithExpectations(t, o)
+	for _, m := range mismatches {
+		t.Error(m)
 	}
-	for _, m := range play.Mismatches(o) {
-		if statusIn(m.Want) != statusIn(m.Got) {
-			t.Error(m)
-		}
-	}
+}
+
+// compareWithExpectations is drift.Expected for a built-in scenario.
+func compareWithExpectations(t *testing.T, o *play.Outcome) (mismatches []play.Mismatch, nearby []*play.Outcome) {
+	mismatches, nearby, _ = drift.Expected(o, func(seed sim.Seed) (*play.Outcome, error) {
+		return runBuiltin(t, o.Plan, o.Algorithm, seed, true), nil
+	})
+	return mismatches, nearby
 }
 
 // outcomesOfBuiltin returns the runs of the i-th built-in scenario.
@@ -100,54 +102,15 @@ func statusIn(summary string) string {
 	return status
 }
 
-// expectedResults returns the expectations that a run does not meet, and what it has in their place.
-func expectedResults(o *play.Outcome) (was, is result) {
-	for _, m := range play.Mismatches(o) {
-		was.text, is.text = was.text+m.Want, is.text+m.Got
-	}
-	for _, e := range o.Plan.Expect {
-		want, _ := o.Plan.Want(e.Property, o.Algorithm.Name)
-		for r, summary := range map[*result]string{&was: want.Text, &is: play.Summary(o, e.Property)} {
-			if status := statusIn(summary); status != "holds" {
-				r.verdict = strings.TrimSpace(r.verdict + " " + e.Property + "=" + status)
-			}
-		}
-	}
-	return was, is
-}
-
-// nearbyExpectations returns the function that gives the verdict of a run with a later seed.
-func nearbyExpectations(t *testing.T, o *play.Outcome) func(sim.Seed) string {
-	return func(n sim.Seed) string {
-		_, is := expectedResults(runBuiltin(t, o.Plan, o.Algorithm, o.Seed+n, true))
-		return is.verdict
-	}
-}
-
 func updateExpectations(t *testing.T, f scenarios.File, outcomes []*play.Outcome) {
+	for _, o := range outcomes {
+		_, nearby := compareWithExpectations(t, o)
+		outcomes = append(outcomes, nearby...)
+	}
 	if text := play.Update(f.Text, outcomes...); text != f.Text {
 		if err := os.WriteFile("stories/"+f.Name+".txt", []byte(text), 0o644); err != nil {
 			t.Fatal(err)
 		}
-	}
-}
-
-// A result is what is recorded of a run.
-type result struct {
-	text    string // all of it, or a digest
-	verdict string // a word for each property that does not hold
-}
-
-// hasMoved reports whether each word in which two verdicts differ is as it was with some nearby seed.
-func hasMoved(was, is string, nearby func(n sim.Seed) string) bool {
-	differing := strings.Fields(was + " " + is)
-	has := func(verdict, word string) bool { return slices.Contains(strings.Fields(verdict), word) }
-	for n := sim.Seed(1); ; n++ {
-		differing = slices.DeleteFunc(differing, func(word string) bool { return has(is, word) == has(was, word) })
-		if len(differing) == 0 || nearby == nil || n > drift.NearbySeeds {
-			return len(differing) == 0
-		}
-		is = nearby(n)
 	}
 }
 

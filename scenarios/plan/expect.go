@@ -27,6 +27,14 @@ func (p *Plan) Want(property, algorithm string) (Line, bool) {
 	return Line{}, false
 }
 
+// Verdict returns the word with which the line begins, such as "holds". What follows it is only a remark.
+func (l Line) Verdict() string {
+	if end := strings.IndexFunc(l.Text, func(r rune) bool { return r == ',' || unicode.IsSpace(r) }); end >= 0 {
+		return l.Text[:end]
+	}
+	return l.Text
+}
+
 // isExpectLine reports whether a line is "expect PROPERTY".
 func isExpectLine(line string) bool {
 	words := strings.Fields(line)

@@ -2,7 +2,6 @@ package play
 
 import (
 	"fmt"
-	"strings"
 
 	"gyre/checker/verdict"
 	"gyre/scenarios/plan"
@@ -25,9 +24,9 @@ func (m Mismatch) Error() string {
 	return fmt.Sprintf("%s\n\twant %s\n\tgot  %s", where, m.Want, m.Got)
 }
 
-// Mismatches compares an outcome with the expectations of its scenario, in the order of the text. An expectation
-// applies only to the algorithms that it lists. If it lists none, it counts as a mismatch, because it is still to be
-// written.
+// Mismatches compares the verdicts of an outcome with the expectations of its scenario, in the order of the text. Times
+// and counts are not compared. An expectation applies only to the algorithms that it lists. If it lists none, it counts
+// as a mismatch, because it is still to be written.
 func Mismatches(o *Outcome) []Mismatch {
 	var list []Mismatch
 	for i := range o.Plan.Expect {
@@ -38,7 +37,7 @@ func Mismatches(o *Outcome) []Mismatch {
 		if ok {
 			m.Want, m.Line = line.Text, line.Line
 		}
-		wrong, unwritten := ok && !matchesExpectation(m.Got, m.Want), len(expectation.Lines) == 0
+		wrong, unwritten := ok && line.Verdict() != (plan.Line{Text: m.Got}).Verdict(), len(expectation.Lines) == 0
 		if expectation.Property == Linearizable && o.ExpectsOnlyAnswers() {
 			continue
 		}
@@ -58,22 +57,26 @@ func (o *Outcome) ExpectsOnlyAnswers() bool {
 		o.Report.IllegalLifeCycle && o.Report.Answers.Status != verdict.Violated
 }
 
-// matchesExpectation reports whether a summary meets an expectation. The expectation may leave out details at the end.
-// The number of spaces does not matter.
-func matchesExpectation(got, want string) bool {
-	got, want = strings.Join(strings.Fields(got), " "), strings.Join(strings.Fields(want), " ")
-	rest, ok := strings.CutPrefix(got, want)
-	return ok && (rest == "" || rest[0] == ' ' || rest[0] == ',')
-}
-
-// Update replaces the expectations in the text of a scenario by the summaries of the outcomes, and keeps everything
-// else.
+// Update replaces the expectations in the text of a scenario by the verdicts of the outcomes, and keeps everything
+// else. If several outcomes are of one algorithm, a property counts as violated if any of them violates it, and
+// otherwise the first decides.
 func Update(text string, outcomes ...*Outcome) string {
-	return plan.Update(text, func(property string) []plan.Line {
-		lines := make([]plan.Line, len(outcomes))
-		for i, o := range outcomes {
-			lines[i] = plan.Line{Algorithm: o.Algorithm.Name, Text: Summary(o, property)}
+	return plan.Update(text, func(property string) (lines []plan.Line) {
+		isWritten := map[string]bool{}
+		for _, o := range outcomes {
+			if name := o.Algorithm.Name; !isWritten[name] || o.Breaks(property) {
+				isWritten[name], lines = true, append(lines, plan.Line{Algorithm: name, Text: expectationOf(o, property)})
+			}
 		}
 		return lines
 	})
+}
+
+// expectationOf returns the verdict on a property as an expect block states it.
+func expectationOf(o *Outcome, property string) string {
+	summary := plan.Line{Text: Summary(o, property)}
+	if property == Linearizable && summary.Verdict() == verdict.Holds.String() { // See Outcome.ExpectsOnlyAnswers.
+		return summary.Text
+	}
+	return summary.Verdict()
 }

@@ -43,13 +43,21 @@ func TestUpdateRewritesOnlyExpectations(t *testing.T) {
 			Length: 300*sim.Second + 4000, Creates: 7105, Deletes: 7105},
 		verdict.Verdict{Property: "converges", Status: verdict.Violated, Rung: verdict.Deadline,
 			At: 65 * sim.Time(sim.Second), Subject: verdict.Subject{Router: 2, Service: 1, Index: 2}})
+	for property, want := range map[string]string{
+		"no-spin":   "violated  closure  period 40ms, ends after 5m, 14210 lifecycle operations",
+		"converges": "violated  deadline  rtr1 web/2 since 1m5s",
+	} {
+		if got := play.Summary(first, property); got != want {
+			t.Errorf("the summary of %s is %q, want %q", property, got, want)
+		}
+	}
 	got := play.Update(blocks, first)
 	want := strings.NewReplacer(
 		"ziti-2.1.0   violated  old news\n",
-		"ziti-1.0.0   violated  closure  period 40ms, ends after 5m, 14210 lifecycle operations\n"+
+		"ziti-1.0.0   violated\n"+
 			"ziti-2.1.0   violated  old news\n",
 		"expect converges\n----\n",
-		"expect converges\n----\nziti-1.0.0   violated  deadline  rtr1 web/2 since 1m5s\n",
+		"expect converges\n----\nziti-1.0.0   violated\n",
 	).Replace(blocks)
 	if got != want {
 		t.Fatalf("got:\n%s\nwant:\n%s", got, want)
@@ -83,12 +91,11 @@ func TestUpdateRewritesOnlyExpectations(t *testing.T) {
 	}
 }
 
-// An expectation may leave details out, but not change them.
-func TestExpectationMayOmitDetails(t *testing.T) {
+func TestExpectationIsComparedByItsVerdict(t *testing.T) {
 	o := handMade(t, "ziti-2.1.0", verdict.Verdict{Property: "no-spin", Status: verdict.Holds})
 	for want, ok := range map[string]bool{
-		"holds": true, "holds churn 2.0": true, "holds \t  churn": true, "holds churn 2": false, "hold": false,
-		"violated": false, "holds churn 2.0 and more": false,
+		"holds": true, "holds churn 2.0": true, "holds \t  churn": true, "holds churn 7": true, "hold": false,
+		"violated": false, "holds, as it should": true, "violated churn 2.0": false,
 	} {
 		o.Plan.Expect = []plan.Expectation{{Property: "no-spin", Lines: []plan.Line{{Algorithm: "ziti-2.1.0", Text: want}}}}
 		if m := play.Mismatches(o); (len(m) == 0) != ok {

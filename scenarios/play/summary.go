@@ -9,8 +9,8 @@ import (
 	"gyre/sim"
 )
 
-// Summary describes the verdict on a property in the form that a scenario's expect blocks have: the status, the kind of
-// evidence for a violation (Rung), and the most useful detail. Equal runs have equal summaries.
+// Summary describes the verdict on a property: the status, the kind of evidence for a violation (Rung), and the most
+// useful detail. Equal runs have equal summaries.
 func Summary(o *Outcome, property string) string {
 	if o.Fault != nil {
 		return formatSummary("fault", fmt.Sprintf("step %d: %s", o.Events, o.Fault.Text))

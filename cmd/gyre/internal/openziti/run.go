@@ -116,6 +116,9 @@ func (s *Scenario) Run(cmd *cobra.Command, f *RunFlags) error {
 		return err
 	}
 	if f.exhaustive {
+		if err := f.checkCanRun(cmd, plan, options); err != nil {
+			return err
+		}
 		search := f.search
 		search.Plan, search.JSON, search.Out, search.Err = plan, f.JSON, cmd.OutOrStdout(), cmd.ErrOrStderr()
 		search.CommandLine = func(o play.Options) string { return f.reproduceCommand("run", scenario, o.Seed, o.Algorithm) }
@@ -314,11 +317,7 @@ func (f *RunFlags) updateExpectations(path string, r *runreport.Report) (string,
 	if _, err := plan.Parse(path, textfile.UnixLineEnds(text)); err != nil {
 		return "", cli.Usage("--update: %s is compressed, or has changed during the run (save it as text)", path)
 	}
-	var outcomes []*play.Outcome
-	for _, o := range r.Runs {
-		outcomes = append(outcomes, o.Outcome)
-	}
-	updated := play.Update(text, outcomes...)
+	updated := play.Update(text, r.Outcomes()...)
 	if updated == text {
 		return "expectations unchanged", nil
 	}

@@ -97,19 +97,6 @@ func IsRecorded(a model.Algorithm) bool {
 	return !attribution.Covers(a) || !a.Switches().OfKind(model.KnownBug).Empty()
 }
 
-// WeakerForms returns the properties whose violation follows by definition from that of the given one.
-func WeakerForms(property string) []string {
-	switch property {
-	case "no-spin":
-		return []string{"stays-converged", "linearizable"}
-	case "stays-converged":
-		return []string{"linearizable"}
-	case "no-missing", "no-orphan", "no-duplicate":
-		return []string{"converges"}
-	}
-	return nil
-}
-
 // Concerns reports whether the replay of a file with the given cause can tell anything about a property or a check. A
 // check may assume the services and the length of the test's own scenario, which shrinking has changed. So checks and
 // built-in properties do not judge each other's files. One that was written by hand has no cause.

@@ -29,6 +29,7 @@ type Tally struct {
 	runs           int
 	hasTerminators bool
 	missed         []string // the steps that every run has missed
+	leftOut        []string // the steps that the model has left out of some run, and why
 	firstSkipped   string   // the first run's report of a step that it could not carry out
 }
 
@@ -36,6 +37,9 @@ type Tally struct {
 func (t *Tally) Add(o *play.Outcome) {
 	convergence := o.Report.Verdict("converges")
 	t.hasTerminators = t.hasTerminators || convergence.Status != verdict.NotJudged || convergence.Unchecked
+	if t.leftOut == nil {
+		t.leftOut = o.LeftOut()
+	}
 	missed := o.Missed()
 	t.runs++
 	if t.runs == 1 {
@@ -49,7 +53,7 @@ func (t *Tally) Add(o *play.Outcome) {
 
 // Gaps returns what no run of the scenario p has exercised.
 func (t *Tally) Gaps(p *plan.Plan) (gaps []Gap) {
-	if t.runs > 0 && !t.hasTerminators && !t.HasChecks && len(p.Expect) == 0 {
+	if t.runs > 0 && !t.hasTerminators && !t.HasChecks && !expectsNothingToCheck(p) {
 		gaps = append(gaps, Gap{"no-terminator", "there is nothing to check, because no terminator is ever wanted: " +
 			"add a line such as \"service web on rtr1\""})
 	}
@@ -60,7 +64,18 @@ func (t *Tally) Gaps(p *plan.Plan) (gaps []Gap) {
 		}
 		gaps = append(gaps, Gap{"step-" + strings.Fields(step)[0], why + ": move it, or remove it"})
 	}
+	for _, step := range t.leftOut {
+		gaps = append(gaps, Gap{"step-" + strings.Fields(step)[1], "the model leaves out the step " + cli.Printable(step)})
+	}
 	return gaps
+}
+
+// expectsNothingToCheck reports whether the scenario says that there is no terminator that could converge.
+func expectsNothingToCheck(p *plan.Plan) bool {
+	isNotJudged := func(l plan.Line) bool { return l.Verdict() == verdict.NotJudged.String() }
+	return slices.ContainsFunc(p.Expect, func(e plan.Expectation) bool {
+		return e.Property == "converges" && slices.ContainsFunc(e.Lines, isNotJudged)
+	})
 }
 
 // Dropped returns the lines of a scenario, and the settings in set, that no run would obey. Campaigns generate some of

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"gyre/checker/verdict"
+	"gyre/internal/ziti/campaign/judge"
 	"gyre/internal/ziti/clusterlog/known"
 	"gyre/model"
 	"gyre/scenarios/plan"
@@ -110,7 +111,15 @@ func (d *draft) run(a model.Algorithm) (*Result, error) {
 	if err != nil {
 		return nil, err
 	}
-	return &Result{play.Update(text, o), d.log.finding.Verdict.Property, o}, nil
+	property := d.log.finding.Verdict.Property
+	found := o.Report.Verdict(property)
+	for _, v := range o.Report.Verdicts { // The scenario is to pass as it is written.
+		isOther := v.Status == verdict.Violated && v.Property != property && o.CountsAsFailure(&v)
+		if isOther && found.Status == verdict.Violated && !judge.IsWeakerForm(&v, &found, &o.Report.Harm) {
+			text += "\nexpect " + v.Property + "\n"
+		}
+	}
+	return &Result{play.Update(text, o), property, o}, nil
 }
 
 // tuneLatency adjusts the latency between routers and leader, in up to three steps, so that the model's

@@ -59,8 +59,7 @@ func (r *Report) decidingSeed() (sim.Seed, string) {
 	}
 	if r.checksExpectations() {
 		seed := slices.MaxFunc(r.Runs, func(a, b Run) int { return cmp.Compare(a.Seed, b.Seed) }).Seed
-		return seed, fmt.Sprintf("Seed %s must have the expected results, and no seed may violate anything else.",
-			r.rates.First)
+		return seed, "Some seed must have each expected violation, and no seed may violate anything else."
 	}
 	worst, name := r.rates.gravest(0), r.nameOf(0)
 	for run := range r.planned {

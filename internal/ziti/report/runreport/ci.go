@@ -37,7 +37,7 @@ func (r *Report) AddTo(report *ci.Report) {
 			case verdict.Violated:
 				c.Status, c.Detail = ci.New, "violated"
 				isThis := func(other verdict.Verdict) bool { return other.Property == v.Property }
-				if expected && !slices.ContainsFunc(r.unexpected(run, o), isThis) {
+				if expected && !slices.ContainsFunc(r.unexpected(o), isThis) {
 					c.Status = ci.Recorded
 				}
 				c.Text, c.Plan, c.Size = v.Text, r.Plan.String(), len(r.Plan.Steps)

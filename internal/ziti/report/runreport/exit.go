@@ -73,7 +73,7 @@ func (r *Report) omitted() string {
 	if len(r.Omissions) > 0 {
 		return r.Omissions[0].Text
 	}
-	if r.whole != nil || r.checksExpectations() { // Another seed may do what this one has not.
+	if r.whole != nil { // Another seed may do what this one has not.
 		return ""
 	}
 	for run, o := range r.all() {
@@ -91,15 +91,14 @@ func (r *Report) omitted() string {
 }
 
 // concludeFromExpectations is conclude for a scenario whose expectations apply. They cover only r.Runs, and not the
-// runs of further versions. If they are met, limits and unknown verdicts do not matter, but unresolved experiments do.
+// runs of further versions.
 func (r *Report) concludeFromExpectations() (outcome cli.Outcome, why string) {
 	if len(r.mismatches()) > 0 || r.hasUnexpected() {
 		return cli.Violated, ""
 	}
-	for _, o := range r.Runs {
-		d := o.decision()
-		if i := slices.IndexFunc(d.Owed(), func(x judge.Open) bool { return x.IsExperiment }); i >= 0 && !d.Fails() {
-			return cli.Inconclusive, d.Owed()[i].Why
+	for run, o := range r.Runs {
+		if open := r.undecided(o); len(open) > 0 {
+			return cli.Inconclusive, r.describeOpen(run, open[0])
 		}
 	}
 	// Expectations are about the model's releases, so doubts about versions count only if the user chose them.
@@ -124,16 +123,22 @@ func (r *Report) concludeFromVerdicts() (outcome cli.Outcome, why string) {
 		switch d := o.decision(); {
 		case d.Fails():
 			return cli.Violated, ""
-		case why != "" || len(d.Owed()) == 0:
-		case d.Owed()[0].Limit != nil:
-			outcome, why = cli.Inconclusive, Name(o.Algorithm)+": "+d.Owed()[0].Limit.Error()
-		case d.Owed()[0].Verdict != nil:
-			outcome, why = cli.Inconclusive, describeUndecided(r.nameOf(run), d.Owed()[0].Verdict)
-		default:
-			outcome, why = cli.Inconclusive, d.Owed()[0].Why
+		case why == "" && len(d.Owed()) > 0:
+			outcome, why = cli.Inconclusive, r.describeOpen(run, d.Owed()[0])
 		}
 	}
 	return outcome, why
+}
+
+// describeOpen says why a run has no verdict.
+func (r *Report) describeOpen(run int, open judge.Open) string {
+	switch {
+	case open.Limit != nil:
+		return Name(r.all()[run].Algorithm) + ": " + open.Limit.Error()
+	case open.Verdict != nil:
+		return describeUndecided(r.nameOf(run), open.Verdict)
+	}
+	return open.Why
 }
 
 // firstVerdict returns the first verdict of a run that has a status and is not advisory, or nil.
@@ -195,7 +200,7 @@ func (r *Report) expectationName(a model.Algorithm) string {
 func (r *Report) mismatches() []play.Mismatch {
 	var all []play.Mismatch
 	for _, o := range r.Runs {
-		all = append(all, play.Mismatches(r.underExpectedName(o))...)
+		all = append(all, o.mismatches...)
 	}
 	slices.SortStableFunc(all, func(a, b play.Mismatch) int { return a.Line - b.Line })
 	return all

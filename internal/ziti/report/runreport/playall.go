@@ -122,7 +122,10 @@ func (r *Report) Execute(all []play.Options, requested int, watch func([]play.Op
 			runs[run] = Run{}
 		}
 	}
-	return r.makeRuns(runs, all, watch)
+	if err := r.makeRuns(runs, all, watch); err != nil {
+		return err
+	}
+	return r.compareWithExpectations()
 }
 
 // makeRuns fills the empty elements of runs, each with the options of the same index.

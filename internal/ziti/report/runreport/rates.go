@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"slices"
 
+	"gyre/checker/verdict"
 	"gyre/internal/cli"
 	"gyre/internal/parallel"
 	"gyre/internal/ziti/campaign/vacuity"
@@ -40,6 +41,7 @@ type rates struct {
 
 	exercised  map[int]*vacuity.Tally // by run
 	unexpected map[int]sim.Seed       // by run: the first seed with a violation that is not expected
+	undecided  map[int]sim.Seed       // by run: the first seed that has no verdict, although the scenario expects one
 }
 
 // A tally counts the seeds with which a planned run has one result.
@@ -66,23 +68,28 @@ func (r *Report) count(run int, o Run, t tally) {
 	x.add(run, t)
 	x.events += o.Events
 	if x.exercised == nil {
-		x.exercised, x.unexpected = map[int]*vacuity.Tally{}, map[int]sim.Seed{}
+		x.exercised, x.unexpected, x.undecided = map[int]*vacuity.Tally{}, map[int]sim.Seed{}, map[int]sim.Seed{}
 	}
 	x.exercised[run] = cmp.Or(x.exercised[run], new(vacuity.Tally))
 	x.exercised[run].Add(o.Outcome)
-	if _, ok := x.unexpected[run]; !ok && run < len(r.Runs) && r.Sample && r.breaksExpectation(run, o) {
+	if run >= len(r.Runs) || !r.Sample || !r.checksExpectations() {
+		return
+	}
+	if _, ok := x.unexpected[run]; !ok && r.breaksExpectation(o) {
 		x.unexpected[run] = o.Seed
+	}
+	if _, ok := x.undecided[run]; !ok && len(r.undecided(o)) > 0 {
+		x.undecided[run] = o.Seed
 	}
 }
 
 // breaksExpectation reports whether o, a planned run with some seed, violates a property that the scenario expects to
-// hold, or says nothing about. The details of an expected violation are those of the first seed alone.
-func (r *Report) breaksExpectation(run int, o Run) bool {
-	first := r.Runs[run]
+// hold, or says nothing about.
+func (r *Report) breaksExpectation(o Run) bool {
 	isBroken := func(e plan.Expectation) bool {
-		return o.Breaks(e.Property) && !first.Breaks(e.Property) && r.hasLine(first, e.Property)
+		return o.Breaks(e.Property) && r.hasLine(o, e.Property) && !r.expects(o, e.Property, verdict.Violated)
 	}
-	return r.checksExpectations() && (slices.ContainsFunc(r.Plan.Expect, isBroken) || r.unexpected(run, o) != nil)
+	return slices.ContainsFunc(r.Plan.Expect, isBroken) || r.unexpected(o) != nil
 }
 
 // seedToShow returns the seed that decides the result of a planned run. Of a sample that is the first seed, unless
@@ -91,6 +98,9 @@ func (r *Report) seedToShow(run int) sim.Seed {
 	x := r.rates
 	if r.Sample && r.checksExpectations() {
 		if seed, ok := x.unexpected[run]; ok {
+			return seed
+		}
+		if seed, ok := x.undecided[run]; ok {
 			return seed
 		}
 		return x.First

@@ -30,6 +30,9 @@ type Run struct {
 	evidence *judge.Evidence
 	policy   judge.Policy
 	reduced  *judge.Evidence // about the run without some steps, if only that fails
+
+	mismatches []play.Mismatch // the expectations that it does not meet
+	nearby     []*play.Outcome // with other seeds, which have the expected violations that it lacks
 }
 
 // Report is the output of gyre run.
@@ -205,6 +208,7 @@ func (r *Report) printConclusion() {
 		text := cli.Hang(notKnown+": "+PlainVersions(r.withResult(why)), cli.Width(cli.PageWidth), 2)
 		fmt.Fprintf(r.W, "\n%s", strings.Replace(text, notKnown, cli.Paint(r.Color, cli.Yellow, notKnown), 1))
 	case r.checksExpectations():
+		r.printNearbySeeds()
 		r.printExpected()
 		r.printUnexpected()
 	}

@@ -100,6 +100,7 @@ func TestConclusionComparesWithTheExpectations(t *testing.T) {
 		r.Runs[0].Plan, r.Runs[1].Plan = r.Plan, r.Plan
 		r.Runs[0].suppose(nil)
 		r.Runs[1].suppose(nil)
+		r.Runs[0].mismatches = play.Mismatches(r.Runs[0].Outcome)
 		wantPrinted(t, r, r.printConclusion, c.want...)
 	}
 }

@@ -1,0 +1,36 @@
+package drift
+
+import (
+	"slices"
+
+	"gyre/checker/verdict"
+	"gyre/scenarios/plan"
+	"gyre/scenarios/play"
+	"gyre/sim"
+)
+
+// nearbyEventsMax bounds the work of Expected, so that a large scenario gets fewer seeds on every machine.
+const nearbyEventsMax = 30_000_000
+
+// Expected compares a run with the expect blocks of its scenario. A violation that the run lacks is no mismatch if one
+// of the next NearbySeeds has it. The runs with those seeds are returned as nearby. run makes the run of o with another
+// seed.
+func Expected(o *play.Outcome, run func(sim.Seed) (*play.Outcome, error)) (
+	mismatches []play.Mismatch, nearby []*play.Outcome, err error,
+) {
+	isLost := func(m play.Mismatch) bool { return plan.Line{Text: m.Want}.Verdict() == verdict.Violated.String() }
+	mismatches = play.Mismatches(o)
+	var events uint64
+	for n := sim.Seed(1); n <= NearbySeeds && events < nearbyEventsMax && slices.ContainsFunc(mismatches, isLost); n++ {
+		other, err := run(o.Seed + n)
+		if err != nil {
+			return nil, nil, err
+		}
+		events += other.Events
+		isFound := func(m play.Mismatch) bool { return isLost(m) && other.Breaks(m.Property) }
+		if slices.ContainsFunc(mismatches, isFound) {
+			mismatches, nearby = slices.DeleteFunc(mismatches, isFound), append(nearby, other)
+		}
+	}
+	return mismatches, nearby, nil
+}
