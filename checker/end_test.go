@@ -215,7 +215,7 @@ func TestSystemIsAtRestAfterItsLongestTimeout(t *testing.T) {
 	equal(t, "while stores differ", atRest(b, 4*limit), false)
 
 	cfg := taleConfig()
-	cfg.Params.RaftHeartbeat, cfg.UpToRevision4 = 2*sim.Second-1, true
+	cfg.Params.RaftHeartbeat = 15 * sim.Millisecond
 	b = begin(&tale{c: checker.New(cfg)})
 	b.settle()
 	equal(t, "with a raft that may lose its leader by chance", atRest(b, 100*limit), false)

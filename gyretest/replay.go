@@ -19,7 +19,7 @@ import (
 // This file replays the scenarios that a test has saved.
 
 func (s *subject) Scenario(f *failure) string {
-	text := f.Case.Plan.ToSaved().WithoutExpectations()
+	text := f.Case.Plan.WithoutExpectations()
 	if f.Case.effects != nil {
 		text += "\n" + judge.EffectsNote(f.Case.effects) + "\n"
 	}
@@ -31,9 +31,6 @@ func (s *subject) Decode(file *finding.Saved) (*testCase, error) {
 	p, err := plan.Parse(file.Path, file.Body)
 	if err != nil {
 		return nil, err
-	}
-	if p.Revision != 0 {
-		p = p.FromSaved()
 	}
 	from, err := parseOrigin(file.Origin)
 	if err != nil {

@@ -229,8 +229,8 @@ func knownBugs() []SwitchInfo {
 		{
 			Switch:   B36,
 			What:     "no change was lost before the one that arrives next",
-			Releases: today, inherent: append(loop, Ziti118),
-			scenario: "lost-changes", property: "no-missing", rung: "deadline",
+			Releases: today, inherent: append(loop, Ziti118), with: []Switch{B34},
+			scenario: "old-subscription", property: "no-missing", rung: "deadline", contrast: "ziti-2.1.0+B34",
 		},
 		{
 			Switch:   B37,

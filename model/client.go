@@ -43,15 +43,6 @@ func (c Client) MaxRouters(wanted int) int {
 	return cmp.Or(wanted, c.Max)
 }
 
-// InFirstRevision returns the client as the first revision of the model had it, for the replay of saved runs.
-func (c Client) InFirstRevision() Client {
-	if c.oneRouter {
-		c.Max, c.oneRouter = MaxTerminators, false
-	}
-	c.SetSwitches(c.Switches().Minus(SwitchesOf(HangsWithoutControllers)))
-	return c
-}
-
 // Switches returns the faults of the client.
 func (c Client) Switches() Switches { return c.faults }
 

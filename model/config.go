@@ -32,27 +32,6 @@ type Config struct {
 	LeanRaft    bool         // controllers do without etcd's raft library: the same run, but faster
 	Standalone  bool         // the only controller has no raft
 
-	// OneForwardQueue is set for saved runs of the first two revisions, in which all followers share one queue at the
-	// leader, and a full queue drops a write without an answer.
-	OneForwardQueue bool
-	// WithdrawnBugs is set for saved runs of the first three revisions, which have S39, S48 and S50. Without it, the
-	// fixes of those never act, and so explain no violation. In those revisions, the writes of tunneler-off and
-	// tunneler-on can also overtake each other, or be given up singly.
-	WithdrawnBugs bool
-	// UpToRevision4 is set for saved runs of the first four revisions. In those, raft has the timing of etcd's library,
-	// a skewed clock moves all deadlines, a version keeps its SurplusBugs, routers lack S55, and a controller offers a
-	// program the routers that policies forbid.
-	UpToRevision4 bool
-	// UpToRevision5 is set for saved runs of the first five revisions. In those, a restart does not change the index of a
-	// controller's list of members, a refused connection gets that list, a dial to a paused process always fails, a call
-	// takes the first terminator and waits for its route for ever, and the raft log is compacted as soon as it is long
-	// enough.
-	UpToRevision5 bool
-	// UpToRevision6 is set for saved runs of the first six revisions. In those, no version has a backport that came after
-	// v2.1.0-pre2, a router dials a standalone controller again after every silence and saves no list of members, a
-	// call that meets a closing terminator is answered with not-found, and sdk-golang keeps idle connections.
-	UpToRevision6 bool
-
 	// LoginsEnd is supposed by experiments, to see whether a result depends on a gap of the model: see
 	// ClosesExpiredLogins.
 	LoginsEnd bool
@@ -148,10 +127,6 @@ type SDKHost struct {
 	Client  Client     // its SDK
 	Max     int        // it binds at so many of the routers, and at others if these are away; 0: at all
 	Probes  bool       // its latency probes are simulated
-
-	// ForgetsSpares is set for saved runs of the first revision, in which a program that has moved away from a router
-	// never dials it again.
-	ForgetsSpares bool
 }
 
 // Identities returns the nodes that may host: routers, then SDK hosts.

@@ -117,7 +117,7 @@ func designFixes() []SwitchInfo {
 
 		// These fix what the design inherits from ziti-2.1.0 and its SDKs.
 		fix(MendWait, "wait", "a controller drops no message for a router whose queue is full"),
-		fix(MendOrder, "order", "a controller ignores a subscription to the data model that a newer one has overtaken"),
+		fix(MendOrder, "order", "nothing: every controller ignores a subscription that a newer one has overtaken"),
 		fix(MendBackoff, "backoff", "a router waits a second before it repeats a remove that the log has refused"),
 		fix(MendPing, "ping", "a router sends programs heartbeats, and closes a channel that stays silent"),
 		fix(MendList, "list", "a controller names all routers of a program, also those that are not connected to it"),

@@ -186,7 +186,7 @@ func (p *Params) Knobs() []Knob {
 		{"commit-timeout", "a quiet leader tells followers this late what is committed", &p.CommitTimeout, nil},
 		{"forward-timeout", "a follower waits this long for the leader's reply", &p.ForwardTimeout, nil},
 		{"wait-for-index", "a submitter waits this long for its own apply", &p.WaitForIndex, nil},
-		{"forward-workers", "leader-side workers for forwarded commands; at least 64 since model 4",
+		{"forward-workers", "leader-side workers for forwarded commands; at least 64",
 			nil, &p.ForwardWorkers},
 		{"snapshot-every", "log entries between compactions, which are at least 2m apart", nil, &p.SnapshotEvery},
 		{"pre-vote", "0: candidates ask for votes at once, and a member that is back ends the leadership", nil, &p.PreVote},

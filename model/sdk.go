@@ -36,7 +36,7 @@ const (
 	OpBind
 	OpUnbind
 	// SDKAccess: C->R, the SDK hosts that use this router and may bind what they host, as part of the data model. The
-	// others may not. [Body=*NodeList, Index=of their last change; 0 if there was none, and up to revision 6]
+	// others may not. [Body=*NodeList, Index=of their last change; 0 if there was none]
 	SDKAccess
 	// SDKAsk: H->C, a request to the management API of a controller. [Req, Code=Ask..., Service, Token=session that the
 	// host has or wants, Index=when it has logged in, in microseconds; Flags&On: it has no session yet]

@@ -286,14 +286,9 @@ func (c *Config) Has(id string) bool {
 // switch: its Fixes, the absence of its version's SurplusBugs, and that version's way of crediting costs.
 func (c *Config) SetAlgorithm(a Algorithm, on Switches) {
 	version := a.Version
-	if c.UpToRevision6 {
-		version, a.Version = facts.InRevision6(version), ""
-	}
 	c.switches = on.Union(a.Fixes())
 	c.exponentialCredit = facts.Numbers(version) != nil && versionsContaining(version).exponentialCredit
-	if !c.UpToRevision4 {
-		c.fixed = SurplusBugs(version)
-	}
+	c.fixed = SurplusBugs(version)
 }
 
 // fixesIn returns the fixes of documented bugs that a version of OpenZiti contains.

@@ -57,7 +57,6 @@ func TestGossipNeedsEachFix(t *testing.T) {
 		{"T2", "mends=all-outbid", "reachable"},
 		{"L5", "mends=all-recount", "no-storm"},
 		{"N2", "mends=all-spare", "valid-delete"},
-		{"I1", "mends=all-wait", "reachable"},
 		{"I2", "mends=all-backoff", "no-storm"},
 		{"I3", "mends=all-list", "no-missing"},
 		{"I4", "mends=all-pause", "no-storm"},
@@ -65,7 +64,6 @@ func TestGossipNeedsEachFix(t *testing.T) {
 		{"I6", "mends=all-relisten", "no-missing"},
 		{"I7", "mends=all-clients", "no-missing"},
 		{"I8", "mends=all-signed", "no-missing"},
-		{"I9", "mends=all-order", "reachable"},
 		{"I10", "mends=all-ping", "no-duplicate"},
 		{"cost", "cost=owner", "keeps-cost"},
 		{"T4", "unknown=ignore", "same-view"},
@@ -96,11 +94,8 @@ func withoutGossip(t *testing.T, p *plan.Plan, settings string) []string {
 
 // What the design inherits fails without it, too. The fixes change nothing in a release.
 func TestGossipInheritedBugsFailWithoutGossip(t *testing.T) {
-	for _, name := range []string{"I1", "I3", "I4", "I5", "I6", "I7", "I8", "I9", "I10"} {
+	for _, name := range []string{"I3", "I4", "I5", "I6", "I7", "I8", "I10"} {
 		p := gossipPlan(t, name)
-		if name == "I9" {
-			p.Seed = 4 // the first with its race
-		}
 		want := p.Expect[0].Property
 		if !withSomeSeed(p, func(p *plan.Plan) bool { return slices.Contains(withoutGossip(t, p, recommendedSettings), want) }) {
 			t.Errorf("%s in ziti-2.1.0: no seed violates %s", name, want)

@@ -202,11 +202,9 @@ func TestReferenceAndIdealAvoidACutOffController(t *testing.T) {
 	const steps = "service web on rtr1\nseed 1\nlink rtr1<->ctl2 latency=100ms\n0s elect ctl1\n1m cut ctl3<->rtr1\n" +
 		"2m cut ctl1 | ctl2,ctl3\n2m30s transfer ctl3\n3m %s\n30m settle 1s\n"
 	for algorithm, step := range map[string]string{"reference": "delete web on rtr1", "ideal": "restart rtr1"} {
-		for revision, fails := range map[string]bool{"": false, "model 3\n": true} {
-			o := runQuickly(t, plantest.Parse(t, threeControllers+revision+fmt.Sprintf(steps, step)), algorithm)
-			if slices.ContainsFunc(o.Report.Verdicts, isFailure) != fails {
-				t.Errorf("%s, %q: the violations are %v", algorithm, revision, o.Violated())
-			}
+		o := runQuickly(t, plantest.Parse(t, threeControllers+fmt.Sprintf(steps, step)), algorithm)
+		if slices.ContainsFunc(o.Report.Verdicts, isFailure) {
+			t.Errorf("%s: the violations are %v", algorithm, o.Violated())
 		}
 	}
 }

@@ -112,29 +112,23 @@ func TestFixesHoldWhereFaultsOverlap(t *testing.T) {
 
 // The router turns to ctl2, which has applied that the program may not host, and not yet that it may again.
 func TestRouterKeepsNewerPermissionsThanAFollowers(t *testing.T) {
-	const text = threeControllers + "sdk web via rtr1 client=sdk-golang\nseed 1\n%s\nlink rtr1<->ctl1 latency=1ms\n" +
+	const text = threeControllers + "sdk web via rtr1 client=sdk-golang\nseed 1\nlink rtr1<->ctl1 latency=1ms\n" +
 		"1s elect ctl1\n20s disconnect rtr1->ctl3\n1m lag ctl2 by=3m for=20m\n1m unbind web on sdk1\n" +
 		"1m10s bind web on sdk1\n5m disconnect rtr1->ctl1\nsettle 45m"
-	for revision, deletes := range map[string]uint64{"model 6": 2, "model 7": 1} {
-		check.Equal(t, revision, runTextWith(t, "ziti-fixed", fmt.Sprintf(text, revision)).Report.Deletes, deletes)
-	}
+	check.Equal(t, "deletes", runTextWith(t, "ziti-fixed", text).Report.Deletes, 1)
 }
 
 func TestIdealTakesASuccessThatComesAfterItsTimeout(t *testing.T) {
-	const text = "cluster controllers=1 routers=1\nstandalone\nservice web on rtr1\nseed 1\n%s\n" +
+	const text = "cluster controllers=1 routers=1\nstandalone\nservice web on rtr1\nseed 1\n" +
 		"1s lag ctl1 by=4s950ms for=14m\n1s toggle web on rtr1 every=5s until=11s\nsettle 1s"
-	for revision, want := range map[string][]string{"model 6": {"no-storm", "no-stuck"}, "model 7": nil} {
-		check.Equal(t, revision, runTextWith(t, "ideal", fmt.Sprintf(text, revision)).Violated(), want)
-	}
+	check.Equal(t, "violated", runTextWith(t, "ideal", text).Violated(), nil)
 }
 
 // ctl2 has the entry that removes ctl1, but forgets in its restart that this is committed.
 func TestLastVoterIsElectedWithoutHearingOfTheCommit(t *testing.T) {
-	const text = "cluster controllers=2 routers=1\nservice web on rtr1\nseed 1\n%s\n1s elect ctl1\n" +
+	const text = "cluster controllers=2 routers=1\nservice web on rtr1\nseed 1\n1s elect ctl1\n" +
 		"20s lag ctl2 by=5s for=3s\n20s leave ctl1\n21s restart controllers down=15s\n1m host db on rtr1\nsettle 45m"
-	for revision, creates := range map[string]uint64{"model 6": 1, "model 7": 2} {
-		check.Equal(t, revision, runTextWith(t, "ziti-fixed", fmt.Sprintf(text, revision)).Report.Creates, creates)
-	}
+	check.Equal(t, "creates", runTextWith(t, "ziti-fixed", text).Report.Creates, 2)
 }
 
 // A map has no order, so one create that cannot be sent does not always come before the other.

@@ -57,7 +57,7 @@ func TestRevocationEndsTheBindsOfTheSameServiceOnTheRouter(t *testing.T) {
 		algorithm, lines string
 		want             int
 	}{
-		{"2.0.3", "", 3}, {"ziti-2.1.0", "", 3}, {"ziti-2.1.0-S55", "", 1}, {"ziti-2.1.0", "model 4", 1},
+		{"2.0.3", "", 3}, {"ziti-2.1.0", "", 3}, {"ziti-2.1.0-S55", "", 1},
 		{"ziti-2.1.0", "30s crash sdk1 for=2m", 0},
 	} {
 		lines := "sdk web via rtr1 x=3 client=ziti-edge-tunnel\nsdk db via rtr1\n" + c.lines + "\n2m unbind web on sdk1"
@@ -66,13 +66,10 @@ func TestRevocationEndsTheBindsOfTheSameServiceOnTheRouter(t *testing.T) {
 }
 
 func TestRevocationOfALegacyLoginEndsTheBindsOfItsNeighbours(t *testing.T) {
-	for _, c := range []struct {
-		algorithm, revision string
-		want                bool
-	}{{"2.0.3", "", true}, {"ziti-2.1.0", "", true}, {"ziti-2.1.0-S55", "", false}, {"ziti-2.1.0", "model 4", false}} {
-		o := runTextWith(t, c.algorithm, "cluster controllers=1 routers=1\nstandalone\n"+c.revision+
-			"\nsdk app via rtr1 x=2 client=ziti-sdk-jvm legacy=ctl1\nseed 1\n1m unbind app on sdk1\nsettle 45m")
-		check.Equal(t, c.algorithm+" "+c.revision, o.Breaks("no-missing"), c.want)
+	for algorithm, want := range map[string]bool{"2.0.3": true, "ziti-2.1.0": true, "ziti-2.1.0-S55": false} {
+		o := runTextWith(t, algorithm, "cluster controllers=1 routers=1\nstandalone\n"+
+			"sdk app via rtr1 x=2 client=ziti-sdk-jvm legacy=ctl1\nseed 1\n1m unbind app on sdk1\nsettle 45m")
+		check.Equal(t, algorithm, o.Breaks("no-missing"), want)
 	}
 }
 
@@ -83,7 +80,7 @@ func TestOnlyTheCSDKLeavesARouterThatPoliciesForbid(t *testing.T) {
 		creates, deletes uint64
 	}{
 		{"ziti-edge-tunnel", deny, 1, 1}, {"ziti-sdk-c", deny, 1, 1}, {"ziti-edge-tunnel", undone, 2, 1},
-		{"sdk-golang", deny, 1, 0}, {"ziti-sdk-jvm", deny, 1, 0}, {"ziti-edge-tunnel", "model 4\n" + deny, 1, 0},
+		{"sdk-golang", deny, 1, 0}, {"ziti-sdk-jvm", deny, 1, 0},
 		// A router that is only offline is missing from the list too.
 		{"ziti-edge-tunnel", "1m disconnect rtr1->ctl1", 1, 0},
 	} {
@@ -95,44 +92,38 @@ func TestOnlyTheCSDKLeavesARouterThatPoliciesForbid(t *testing.T) {
 
 func TestDeniedProgramIsOfferedNoRouter(t *testing.T) {
 	binds := func(e *sim.Effect[model.Msg]) bool { return e.Msg.Kind == model.SDKBind }
-	for revision, want := range map[string]bool{"model 4": true, "model 5": false} {
-		lines := revision + "\nsdk web via rtr1\n30s deny web on sdk1\n1m restart sdk1"
-		check.Equal(t, revision, countEffects(t, "ziti-2.1.0", lines, binds) > 0, want)
+	for deny, want := range map[string]bool{"": true, "30s deny web on sdk1": false} {
+		lines := "sdk web via rtr1\n" + deny + "\n1m restart sdk1"
+		check.Equal(t, lines, countEffects(t, "ziti-2.1.0", lines, binds) > 0, want)
 	}
 }
 
 func TestReferenceDoesNotReplayChangesThatWereUndone(t *testing.T) {
 	removes := func(e *sim.Effect[model.Msg]) bool { return e.Kind == sim.Send && e.Msg.Kind == model.RemoveRequest }
-	for revision, want := range map[string]int{"model 4": 2, "model 5": 1} {
-		lines := revision + "\nservice web on rtr1\n61s retire web on rtr1\n64s host web on rtr1\n70s restart rtr1"
-		check.Equal(t, revision, countEffects(t, "reference", lines, removes), want)
-	}
+	const lines = "service web on rtr1\n61s retire web on rtr1\n64s host web on rtr1\n70s restart rtr1"
+	check.Equal(t, "removes", countEffects(t, "reference", lines, removes), 1)
 }
 
 func TestVersionRunsWithoutTheBugsThatItHasFixed(t *testing.T) {
 	for _, c := range []struct{ scenario, property, has, lacks string }{
 		{"left-behind", "no-orphan", "1.2.0", "1.3.2"}, {"left-behind", "no-orphan", "1.1.15", "1.2.2"},
 	} {
-		fails := func(version string, revision int) bool {
+		fails := func(version string) bool {
 			p := plantest.Builtin(t, c.scenario)
-			p.Revision = revision
 			a, _ := model.ByFullName(version)
 			o, err := play.Run(p, play.Options{Algorithm: a, Set: []string{"ha=1"}, NoDigest: true, Lean: true, Hush: true})
 			check.Must(t, err)
 			return o.Breaks(c.property)
 		}
-		check.Equal(t, c.has, fails(c.has, 0), true)
-		check.Equal(t, c.lacks, fails(c.lacks, 0), false)
-		check.Equal(t, c.lacks+" in a saved file", fails(c.lacks, 4), true)
+		check.Equal(t, c.has, fails(c.has), true)
+		check.Equal(t, c.lacks, fails(c.lacks), false)
 	}
 }
 
 func TestReferenceRefusesACreateThatALaggingControllerHasAccepted(t *testing.T) {
-	for revision, creates := range map[string]uint64{"model 4": 2, "model 5": 1} {
-		o := runTextWith(t, "reference", "cluster controllers=2 routers=1\nservice web on rtr1\nseed 717717\n"+revision+
-			"\n30s lag ctl1 by=30s for=3m\n30s unbind web on rtr1\n33s400ms restart rtr1 down=5s\nsettle 1m")
-		check.Equal(t, revision, o.Report.Creates, creates)
-	}
+	o := runTextWith(t, "reference", "cluster controllers=2 routers=1\nservice web on rtr1\nseed 717717\n"+
+		"30s lag ctl1 by=30s for=3m\n30s unbind web on rtr1\n33s400ms restart rtr1 down=5s\nsettle 1m")
+	check.Equal(t, "creates", o.Report.Creates, 1)
 }
 
 // The router has no channel to the new leader, and so gets no announcement.
@@ -144,10 +135,8 @@ func TestReferenceAuditsPastALaggingFormerLeader(t *testing.T) {
 	} {
 		steps := "service web on rtr1\nseed 1\n1s elect ctl2\n" + change +
 			"1m lag ctl2 by=5m\n61s delete web on rtr1\n6m settle 1s\n"
-		for revision, fails := range map[string]bool{"": false, "model 4\n": true} {
-			if o := runTextWith(t, "reference", threeControllers+revision+steps); o.Breaks("reachable") != fails {
-				t.Errorf("%q: %s", revision+change, o.Why("reachable"))
-			}
+		if o := runTextWith(t, "reference", threeControllers+steps); o.Breaks("reachable") {
+			t.Errorf("%q: %s", change, o.Why("reachable"))
 		}
 	}
 }

@@ -32,7 +32,7 @@ func TestEachRestartRaisesTheIndexOfAControllersListOfMembers(t *testing.T) {
 		different        int
 	}{
 		{"ziti-2.1.0", elect, 3}, {"ziti-1.8.0", elect, 3}, {"ziti-1.4.0", elect, 3},
-		{"ziti-2.1.0", "model 5\n" + elect, 1}, {"ziti-1.1.8", elect, 1}, {"reference", elect, 1},
+		{"ziti-1.1.8", elect, 1}, {"reference", elect, 1},
 		// A leader that may not write does not record that its peers come and go.
 		{"ziti-2.1.0", elect + "15s read-only on\n", 2},
 	} {
@@ -49,7 +49,7 @@ func TestRouterIgnoresTheLeaderAfterAFollowersRestart(t *testing.T) {
 		algorithm, lines string
 		want             int
 	}{
-		{"ziti-2.1.0", restart, 0}, {"ziti-2.1.0", elect, 1}, {"ziti-2.1.0", "model 5\n" + restart, 1},
+		{"ziti-2.1.0", restart, 0}, {"ziti-2.1.0", elect, 1},
 		{"ziti-2.1.0-S46", restart, 1}, {"reference", restart, 1},
 	} {
 		lines := "service web on rtr1\nlink rtr1<->ctl1 latency=40ms\n" + c.lines + "2m restart rtr1"
@@ -59,33 +59,28 @@ func TestRouterIgnoresTheLeaderAfterAFollowersRestart(t *testing.T) {
 
 func TestRefusedConnectionGetsNoListOfMembers(t *testing.T) {
 	isList := func(e *sim.Effect[model.Msg]) bool { return e.Msg.Kind == model.CtrlAddresses && e.Msg.Body != nil }
-	for revision, want := range map[string]int{"model 5": 2, "model 6": 1} {
-		lines := revision + "\nservice web on rtr1\n70s half-open rtr1->ctl1\n2m lookup web at ctl1"
-		check.Equal(t, revision, countEffects(t, "ziti-2.1.0", lines, isList), want)
-	}
+	const lines = "service web on rtr1\n70s half-open rtr1->ctl1\n2m lookup web at ctl1"
+	check.Equal(t, "lists", countEffects(t, "ziti-2.1.0", lines, isList), 1)
 }
 
 func TestDialToAPausedControllerSucceedsWhenThatResumesInTime(t *testing.T) {
 	isDial := func(e *sim.Effect[model.Msg]) bool { return e.Kind == sim.Dial && e.Msg.Kind != model.PeerHello }
-	dials := func(revision, pause string) int {
-		return countEffects(t, "ziti-2.1.0", revision+"\n1s elect ctl1\n1m pause ctl3 for="+pause+
+	dials := func(pause string) int {
+		return countEffects(t, "ziti-2.1.0", "service web on rtr1\n1s elect ctl1\n1m pause ctl3 for="+pause+
 			"\n1m restart rtr1 down=1s\n2m lookup web at ctl1", isDial)
 	}
-	check.Equal(t, "a short pause", dials("service web on rtr1", "3s"), 3)
-	check.Equal(t, "a long pause", dials("service web on rtr1", "8s"), 4)
-	check.Equal(t, "in a saved file", dials("service web on rtr1\nmodel 5", "3s"), 4)
+	check.Equal(t, "a short pause", dials("3s"), 3)
+	check.Equal(t, "a long pause", dials("8s"), 4)
 }
 
 func TestCallsPassARouterThatIsCutOffWhicheverItIs(t *testing.T) {
-	const text = "# test\ncluster controllers=3 routers=2\nservice web on routers\nseed 1\n%s\n" +
+	const text = "# test\ncluster controllers=3 routers=2\nservice web on routers\nseed 1\n" +
 		"1m call web at ctl2 every=10s until=8m\n2m cut %s<->controllers for=5m\nsettle 20m\n"
 	for _, router := range []string{"rtr1", "rtr2"} {
-		o := runTextWith(t, "ziti-2.1.0", fmt.Sprintf(text, "", router))
+		o := runTextWith(t, "ziti-2.1.0", fmt.Sprintf(text, router))
 		check.Equal(t, router+": failed calls", o.Report.Harm.FailedCalls.Count, 0)
 		check.Equal(t, router+": "+o.Why("reachable"), o.Breaks("reachable"), false)
 	}
-	o := runTextWith(t, "ziti-2.1.0", fmt.Sprintf(text, "model 5", "rtr1"))
-	check.Equal(t, "calls hang in a saved file", o.Report.Harm.FailedCalls.Count > 0, true)
 }
 
 // Two of three programs hang. Frequent calls keep their costs high, and rare ones find them forgotten.
@@ -109,46 +104,44 @@ func TestCallsThatFailBesideAHealthyProgramAreMeasured(t *testing.T) {
 
 func TestFixesCureTheirBugsAndDoNoHarm(t *testing.T) {
 	for _, c := range []struct{ algorithm, text, property string }{
-		{"ziti-2.1.0-S36", "cluster controllers=1 routers=1\nservice web on rtr1\nsdk edge via rtr1\nseed 1\n%s\n" +
+		{"ziti-2.1.0-S36", "cluster controllers=1 routers=1\nservice web on rtr1\nsdk edge via rtr1\nseed 1\n" +
 			"10s wipe rtr1\nsettle 45m", "valid-delete"},
-		{"ziti-2.1.0-S31-S36", "cluster controllers=3 routers=1\nservice web on rtr1\nseed 2\n%s\n" +
+		{"ziti-2.1.0-S31-S36", "cluster controllers=3 routers=1\nservice web on rtr1\nseed 2\n" +
 			"44s retire web on rtr1\n44s500ms pause leader\n44s500ms host web on rtr1\n1m33s500ms settle 20m", "reachable"},
-		{"ziti-2.1.0-S49", "cluster controllers=1 routers=1\nsdk web via rtr1 client=ziti-edge-tunnel\nseed 1\n%s\n" +
+		{"ziti-2.1.0-S49", "cluster controllers=1 routers=1\nsdk web via rtr1 client=ziti-edge-tunnel\nseed 1\n" +
 			"30s restart ctl1 down=3m\n35s restart sdk1\nsettle 45m", "reachable"},
-		{"ziti-2.1.0-S54", "cluster controllers=3 routers=1\nsdk web via rtr1 client=ziti-edge-tunnel\nseed 3\n%s\n" +
+		{"ziti-2.1.0-S54", "cluster controllers=3 routers=1\nsdk web via rtr1 client=ziti-edge-tunnel\nseed 3\n" +
 			"1s elect ctl3\n11s unbind web on sdk1\n12s lag ctl3 by=30s for=3m\n12s cut ctl3<->ctl1 for=10m\n12s touch web\n" +
 			"2m12s bind web on sdk1\nsettle 45m", "reachable"},
 		// A remove is still queued when the service comes back.
-		{"ziti-fixed", "cluster controllers=2 routers=1\nservices 4 on rtr1\nseed 1\nset latency=400ms\n%s\n" +
+		{"ziti-fixed", "cluster controllers=2 routers=1\nservices 4 on rtr1\nseed 1\nset latency=400ms\n" +
 			"6s retire services on rtr1\n8s host services on rtr1\nsettle 20m", "no-missing"},
 		// A router denies an id from its saved data model, which is out of date.
-		{"ziti-fixed", "cluster controllers=1 routers=1\nservices 148 on rtr1\nseed 1\n%s\n1m27s retire services on rtr1\n" +
+		{"ziti-fixed", "cluster controllers=1 routers=1\nservices 148 on rtr1\nseed 1\n1m27s retire services on rtr1\n" +
 			"1m27s host services on rtr1\n1m32s restart rtr1 down=1s\nsettle 20m", "valid-delete"},
 		// A call comes before the data model.
-		{"ziti-fixed", "cluster controllers=2 routers=1\nservice web on rtr1\nseed 2\nset latency=200ms\n%s\n" +
+		{"ziti-fixed", "cluster controllers=2 routers=1\nservice web on rtr1\nseed 2\nset latency=200ms\n" +
 			"30s wipe rtr1\n31s crash rtr1\n31s start rtr1\n32s call web at ctl2\nsettle 20m", "valid-delete"},
 		// An earlier process has denied the id.
-		{"ziti-fixed", "cluster controllers=1 routers=1\nservice web on rtr1\nsdk edge via rtr1 x=2\nseed 1\n%s\n" +
+		{"ziti-fixed", "cluster controllers=1 routers=1\nservice web on rtr1\nsdk edge via rtr1 x=2\nseed 1\n" +
 			"5s retire web on rtr1\n5s read-only on\n10s crash ctl1\n10s start ctl1\n10s host web on rtr1\n" +
 			"10s restart rtr1 down=200ms\n15s wipe rtr1\n25s settle 20m", "valid-delete"},
 		// A remove of an earlier process has waited in a controller that was paused.
-		{"ziti-fixed", threeControllers + "service web on rtr1\nseed 3\n%s\n0s crash ctl1\n0s start ctl1\n" +
+		{"ziti-fixed", threeControllers + "service web on rtr1\nseed 3\n0s crash ctl1\n0s start ctl1\n" +
 			"5s retire web on rtr1\n5s pause leader\n5s host web on rtr1\n55s wipe rtr1\n1m4s settle 20m", "no-missing"},
 		// A router starts with the disk of another.
-		{"ziti-2.1.0-S06", "cluster controllers=1 routers=2\nservice web on rtr1\nseed 1\n%s\n1m clone rtr1->rtr2\n" +
+		{"ziti-2.1.0-S06", "cluster controllers=1 routers=2\nservice web on rtr1\nseed 1\n1m clone rtr1->rtr2\n" +
 			"2m host web on rtr2\nsettle 45m", "no-missing"},
 		// A new bind takes over a terminator whose create is being repeated.
-		{"ziti-fixed", "cluster controllers=1 routers=1\nsdk web via rtr1 client=sdk-golang\nseed 1\n%s\n" +
+		{"ziti-fixed", "cluster controllers=1 routers=1\nsdk web via rtr1 client=sdk-golang\nseed 1\n" +
 			"30s restart ctl1 down=1s\n35s half-open sdk1->rtr1\n35s deny web on sdk1\nsettle 40m", "no-orphan"},
 		// A create is written, and its repetition refused.
-		{"ziti-fixed", "cluster controllers=2 routers=1\nsdk web via rtr1 client=sdk-golang x=2\nseed 2\n%s\n" +
+		{"ziti-fixed", "cluster controllers=2 routers=1\nsdk web via rtr1 client=sdk-golang x=2\nseed 2\n" +
 			"1m5s stall rtr1<->controllers for=1m\n1m5s rebind sdk1\n1m10s rebind sdk2\n" +
 			"1m10s lag controllers by=8s for=40s\n1m19s deny web on sdk1\nsettle 25m", "no-orphan"},
 	} {
-		for _, revision := range []string{"", "model 5"} { // The fixes have one form in all revisions.
-			o := runTextWith(t, c.algorithm, fmt.Sprintf(c.text, revision))
-			check.Equal(t, c.algorithm+" "+revision+": "+o.Why(c.property), o.Violated(), nil)
-		}
+		o := runTextWith(t, c.algorithm, c.text)
+		check.Equal(t, c.algorithm+": "+o.Why(c.property), o.Violated(), nil)
 	}
 }
 
@@ -199,11 +192,9 @@ func TestBindWhoseConnectionIsLostIsNoHealthyHost(t *testing.T) {
 }
 
 func TestServiceThatComesBackRepeatsItsFailedCreate(t *testing.T) {
-	const text = "cluster controllers=1 routers=1\nseed 1\n%s\n1m bind web on rtr1\n1m10s allow web on rtr1\n" +
+	const text = "cluster controllers=1 routers=1\nseed 1\n1m bind web on rtr1\n1m10s allow web on rtr1\n" +
 		"1m20s touch web\nsettle 45m"
-	check.Equal(t, "violated", runTextWith(t, "ziti-2.1.0-S31", fmt.Sprintf(text, "")).Violated(), nil)
-	saved := runTextWith(t, "ziti-2.1.0-S31", fmt.Sprintf(text, "model 5"))
-	check.Equal(t, "in a saved file", saved.Violated(), nil)
+	check.Equal(t, "violated", runTextWith(t, "ziti-2.1.0-S31", text).Violated(), nil)
 }
 
 func TestServiceThatKeepsComingBackCausesNoStorm(t *testing.T) {
@@ -217,12 +208,9 @@ func TestServiceThatKeepsComingBackCausesNoStorm(t *testing.T) {
 }
 
 func TestFixesEndNoBindWhileTheClusterIsReadOnly(t *testing.T) {
-	const text = threeControllers + "sdk web via rtr1\nseed 1\n%s\n" +
+	const text = threeControllers + "sdk web via rtr1\nseed 1\n" +
 		"5m read-only on for=5m\n6m cut rtr1<->controllers for=1s\n6m break rtr1<->controllers\nsettle 45m"
-	for _, revision := range []string{"", "model 5"} {
-		o := runTextWith(t, "ziti-fixed", fmt.Sprintf(text, revision))
-		check.Equal(t, "deletes "+revision, o.Report.Deletes, 0)
-	}
+	check.Equal(t, "deletes", runTextWith(t, "ziti-fixed", text).Report.Deletes, 0)
 }
 
 func TestHalfOpenConnectionExplainsTheDeleteWhenItsProgramFallsSilent(t *testing.T) {

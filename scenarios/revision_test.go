@@ -1,12 +1,10 @@
 package scenarios_test
 
 import (
-	"os"
-	"strings"
+	"fmt"
 	"testing"
 
 	"gyre/internal/ziti/testkit/plantest"
-	"gyre/scenarios/corpusfile"
 	"gyre/scenarios/play"
 )
 
@@ -44,7 +42,6 @@ func TestRouterDropsASilentProgram(t *testing.T) {
 		{"1m cut sdk1<->rtr1 for=151s\n", 1, false},
 		{"1m cut sdk1<->rtr1 for=149s\n", 0, false},
 		{"set keep-alive=0s\n" + dies, 0, true},
-		{"model 1\n" + dies, 0, true},
 	} {
 		o := runText(t, oneController+"sdk web via rtr1 x=2\n"+c.lines+withoutProgram)
 		if o.Report.Deletes != c.deletes || (o.Violated() != nil) != c.fails {
@@ -54,17 +51,16 @@ func TestRouterDropsASilentProgram(t *testing.T) {
 }
 
 func TestProgramReplacesAConnectionThatIsSilentForLong(t *testing.T) {
-	for lines, fails := range map[string]bool{
-		"30s stall sdk2<->rtr1\n":                         false,
-		"30s cut sdk2<->rtr1\n":                           false,
-		"30s stall sdk2<->rtr1 for=12m\n":                 false,
-		"30s stall sdk2->rtr1\n":                          false,
-		"30s stall rtr1->sdk2\n":                          false,
-		"30s stall sdk2<->rtr1\n30s unstall rtr1->sdk2\n": false,
-		"model 1\n30s stall sdk2<->rtr1\n":                true,
+	for _, lines := range []string{
+		"30s stall sdk2<->rtr1\n",
+		"30s cut sdk2<->rtr1\n",
+		"30s stall sdk2<->rtr1 for=12m\n",
+		"30s stall sdk2->rtr1\n",
+		"30s stall rtr1->sdk2\n",
+		"30s stall sdk2<->rtr1\n30s unstall rtr1->sdk2\n",
 	} {
 		o := runTextWith(t, "ziti-2.1.0", oneController+"sdk web via rtr1 x=2\n"+lines+"30.4s break rtr1<->ctl1\n13m settle 25m\n")
-		if o.Breaks("no-missing") != fails {
+		if o.Breaks("no-missing") {
 			t.Errorf("the violations are %v with\n%s", o.Violated(), lines)
 		}
 	}
@@ -83,7 +79,6 @@ func TestOldGoSDKHangsIfAllControllersRefuse(t *testing.T) {
 		{threeControllers, "zrok-1.0.0", allDown, true},
 		{threeControllers, "ziti-tunnel-1.6.8", allDown, true},
 		{oneController, "sdk-golang-1.2.8", allDown, false},
-		{threeControllers, "sdk-golang-1.2.8", "model 1\n" + allDown, false},
 		{threeControllers, "sdk-golang-1.2.8", allDown + "3m rebind sdk1\n", false},
 		{threeControllers, "sdk-golang-1.2.8", "1m crash ctl1,ctl2,rtr1 for=20s\n", false},
 		{threeControllers, "sdk-golang-1.2.8", "1m cut sdk1<->controllers for=2m\n61s restart rtr1\n", false},
@@ -100,7 +95,7 @@ func TestOldGoSDKHangsIfAllControllersRefuse(t *testing.T) {
 func TestOldCSDKHostsAtOneRouter(t *testing.T) {
 	for client, creates := range map[string]uint64{
 		"ziti-sdk-c-0.32.8": 1, "ziti-sdk-c-0.32.8 max=2": 1, "ziti-edge-tunnel-0.21.0": 1,
-		"ziti-sdk-c-0.33.0": 2, "ziti-sdk-c-0.32.8\nmodel 1": 2,
+		"ziti-sdk-c-0.33.0":                       2,
 		"ziti-sdk-c-0.32.8\n1m crash rtr1 for=2m": 2, // It moves to the other router.
 	} {
 		o := runText(t, oneController+"sdk web via rtr1,rtr2 client="+client+"\nsettle 2m\n")
@@ -112,64 +107,10 @@ func TestOldCSDKHostsAtOneRouter(t *testing.T) {
 
 func TestProgramReturnsToARouterThatItHasMovedAwayFrom(t *testing.T) {
 	const faults = "1m cut sdk1<->rtr1 for=5m\n10m crash rtr2\nsettle 10m without=rtr2\n"
-	for program, returns := range map[string]bool{
-		"max=1": true, "max=1 client=ziti-sdk-c-1.5.0": true, "client=ziti-sdk-c-0.32.8": true,
-		"max=1\nmodel 1": false,
-	} {
+	for _, program := range []string{"max=1", "max=1 client=ziti-sdk-c-1.5.0", "client=ziti-sdk-c-0.32.8"} {
 		o := runText(t, oneController+"sdk web via rtr1,rtr2 "+program+"\n"+faults)
-		if hasReturned := o.Report.Creates == 3; hasReturned != returns {
+		if o.Report.Creates != 3 {
 			t.Errorf("%s: %d creates", program, o.Report.Creates)
-		}
-	}
-}
-
-func TestSavedFailureKeepsItsRevisionOfTheModel(t *testing.T) {
-	// Each scenario fails in only one revision.
-	for text, namesRevision := range map[string]bool{
-		oneController + "sdk web via rtr1\nmodel 1\n1m cut sdk1<->rtr1\n61s crash sdk1\n" + withoutProgram:       false,
-		threeControllers + "sdk web via rtr1 client=zrok-1.0.0\n1m crash controllers,rtr1 for=20s\nsettle 25m\n": true,
-	} {
-		o := runText(t, text)
-		saved, err := corpusfile.New(o, o.Explain("converges").Buckets[0], "a test")
-		if err != nil {
-			t.Fatal(err)
-		}
-		read, err := corpusfile.Parse("test", saved.String())
-		if err != nil || read.String() != saved.String() || strings.Contains(saved.String(), "\nmodel ") != namesRevision {
-			t.Fatalf("%v in\n%s", err, saved)
-		}
-		if r, err := read.Replay(play.Options{}); err != nil || !r.Violated || read.Drift(r) != nil {
-			t.Errorf("it does not replay as recorded (%v):\n%s", err, saved)
-		}
-	}
-}
-
-func TestSavedClusterKeepsItsForwardQueue(t *testing.T) {
-	// Each router writes through another follower.
-	const text = "cluster controllers=3 routers=2\nset forward-workers=1\n1s elect ctl1\n" +
-		"10s disconnect routers->ctl1\n10s disconnect rtr1->ctl2\n10s disconnect rtr2->ctl3\n" +
-		"20s host web on routers terminators=9\n30s settle 1s\n"
-	p := plantest.Parse(t, text)
-	old, current := p.FromSaved(), p.ToSaved().FromSaved()
-	if old.Revision != 2 || old.ToSaved().String() != p.String() || current.String() != p.String() {
-		t.Fatalf("an old file means\n%s\nand a new one\n%s", old, current)
-	}
-	if runTextWith(t, "ziti-2.1.0", old.String()).Digest == runTextWith(t, "ziti-2.1.0", current.String()).Digest {
-		t.Error("the revisions have the same run")
-	}
-}
-
-func TestOnlyEarlierRevisionsHaveTheWithdrawnBugs(t *testing.T) {
-	for _, name := range []string{"S39-dropped-changes", "S48-removed-issuer", "S50-standing-queue"} {
-		text, err := os.ReadFile("suspects/" + name + ".txt")
-		if err != nil {
-			t.Fatal(err)
-		}
-		if runTextWith(t, "ziti-2.1.0", string(text)).Violated() == nil {
-			t.Errorf("%s passes with model 3", name)
-		}
-		if v := runTextWith(t, "ziti-2.1.0", strings.Replace(string(text), "model 3\n", "", 1)).Violated(); v != nil {
-			t.Errorf("%s violates %v with the latest model", name, v)
 		}
 	}
 }
@@ -177,14 +118,12 @@ func TestOnlyEarlierRevisionsHaveTheWithdrawnBugs(t *testing.T) {
 func TestReferenceAuditsPastALaggingFollower(t *testing.T) {
 	const steps = "service web on rtr1\nseed 1\nlink ctl2<->rtr1 latency=5ms\n1s elect ctl1\n1s disconnect rtr1->ctl1\n" +
 		"30s lag ctl2 by=5m\n31s delete web on rtr1\n4m settle 1s\n"
-	for revision, fails := range map[string]bool{"": false, "model 3\n": true} {
-		if o := runTextWith(t, "reference", threeControllers+revision+steps); o.Breaks("reachable") != fails {
-			t.Errorf("%q: %s", revision, o.Why("reachable"))
-		}
+	if o := runTextWith(t, "reference", threeControllers+steps); o.Breaks("reachable") {
+		t.Error(o.Why("reachable"))
 	}
 }
 
-func TestTunnelerFlagChangesAsAWholeFromTheFourthRevision(t *testing.T) {
+func TestTunnelerFlagChangesAsAWhole(t *testing.T) {
 	for name, steps := range map[string]string{
 		"the new identity's service overtakes the deletion of the old one": "1m touch-identity rtr1\n" +
 			"1m restart ctl1 down=25s\n1m1s tunneler-off rtr1\n1m11s tunneler-on rtr1\n",
@@ -193,11 +132,19 @@ func TestTunnelerFlagChangesAsAWholeFromTheFourthRevision(t *testing.T) {
 		"an earlier unbind is given up": "1m read-only on for=63s\n1m1s unbind web on rtr1\n1m9s tunneler-off rtr1\n" +
 			"1m10s tunneler-on rtr1\n3m bind web on rtr1\n",
 	} {
-		for revision, want := range map[string]bool{"model 3\n": true, "model 4\n": false} {
-			o := runTextWith(t, "ziti-2.1.0", oneController+revision+"service web on rtr1\n"+steps+"settle 45m\n")
-			if got := o.Breaks("no-missing"); got != want {
-				t.Errorf("%s, in %sthe terminator is missing: %v, want %v", name, revision, got, want)
-			}
+		o := runTextWith(t, "ziti-2.1.0", oneController+"service web on rtr1\n"+steps+"settle 45m\n")
+		if o.Breaks("no-missing") {
+			t.Errorf("%s: %s", name, o.Why("no-missing"))
+		}
+	}
+}
+
+func TestLineModelChangesNoRun(t *testing.T) {
+	const text = threeControllers + "sdk web via rtr1\n%s\n10s lag leader by=8s for=1m\n20s restart rtr1\nsettle 5m\n"
+	want := runTextWith(t, "2.0.9", fmt.Sprintf(text, ""))
+	for n := 1; n <= 7; n++ {
+		if o := runTextWith(t, "2.0.9", fmt.Sprintf(text, fmt.Sprint("model ", n))); o.Digest != want.Digest {
+			t.Errorf("model %d has another run", n)
 		}
 	}
 }

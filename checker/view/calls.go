@@ -1,7 +1,6 @@
 package view
 
 import (
-	"cmp"
 	"slices"
 
 	"gyre/checker/internal/clock"
@@ -53,8 +52,7 @@ type calls struct {
 	choosing []int                // those for which a controller has yet to choose a terminator
 	oldest   int                  // those before it have been judged
 	// failures counts the failed attempts that may have made a terminator dearer than one that fails now.
-	failures      map[costedTerm]int
-	routesTimeOut bool
+	failures map[costedTerm]int
 	// wiped has the controllers that have lost their database, and have applied no entry since.
 	wiped controllers
 }
@@ -223,25 +221,16 @@ func (v *View) noteUnseenOutage(c *call, hasFailed bool) {
 	}
 }
 
-// judgeUnansweredCalls counts the calls as failed that have had no reply for a minute. In the revisions of the model
-// whose routes have no timeout, one that a fault has swallowed is excused.
+// judgeUnansweredCalls counts the calls as failed that have had no reply for a minute.
 func (v *View) judgeUnansweredCalls() {
 	x := &v.calls
 	for ; x.oldest < len(x.list) && v.Now.Sub(x.list[x.oldest].at) > clock.OutageLimit; x.oldest++ {
 		c := &x.list[x.oldest]
-		owed := c.host
-		if !x.routesTimeOut {
-			owed = cmp.Or(c.tried, c.host)
-		}
 		if !c.isJudged {
 			v.noteUnseenOutage(c, true)
 		}
-		switch {
-		case c.isJudged || c.host == 0:
-		case v.isHealthyFor(c, owed):
+		if !c.isJudged && c.host != 0 && v.isHealthyFor(c, c.host) {
 			c.outcome = callFailed
-		case v.isHealthyFor(c, c.host):
-			c.outcome = callExcused
 		}
 	}
 	x.choosing = slices.DeleteFunc(x.choosing, func(i int) bool { return i < x.oldest })

@@ -159,7 +159,7 @@ func (v *View) tooSlow(running controllers) controllers {
 		stalled.put(1<<k, x.lag[ctl] >= longestLag || v.delayAt(ctl)-x.lag[ctl] >= model.DialWait)
 	}
 	areNeeded := slow&running&x.bitOf(v.Leader.Node) != 0 || !x.isMajority(running&^slow)
-	if areNeeded && !x.upToRevision6 {
+	if areNeeded {
 		return stalled
 	}
 	return slow

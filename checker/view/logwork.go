@@ -59,7 +59,7 @@ func (v *View) Wrote(e *model.Entry) {
 	v.addWork(w, min(w.unneeded, entriesPerWrite*cost))
 	w.unneeded = 0
 	k := slices.Index(v.net.ctls, v.Leader.Node)
-	if v.net.lag[v.Leader.Node] > 0 && v.applied[k] < v.Log.Index() && !v.net.upToRevision6 {
+	if v.net.lag[v.Leader.Node] > 0 && v.applied[k] < v.Log.Index() {
 		v.leaderWork.owed = append(v.leaderWork.owed, v.Log.Index())
 	}
 }

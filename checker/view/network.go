@@ -58,8 +58,6 @@ type network struct {
 	halfOpenedAt map[[2]sim.NodeID]sim.Time
 	// keepAlive is set if routers drop the terminators of a program from which they are partitioned.
 	keepAlive bool
-	// upToRevision6 is that of model.Config. Since then, a router keeps its list of members through a restart.
-	upToRevision6 bool
 	// issuers maps the index of a listener with a legacy session to the position of its issuer in ctls.
 	issuers map[uint16]int
 }
@@ -83,7 +81,7 @@ type fault struct {
 
 func newNetwork(cfg *model.Config) network {
 	x := network{members: 1<<len(cfg.Controllers) - 1, paused: map[sim.NodeID]bool{}, links: map[[2]sim.NodeID]linkState{},
-		faults: map[fault]bool{}, keepAlive: cfg.Params.KeepAlive > 0, upToRevision6: cfg.UpToRevision6}
+		faults: map[fault]bool{}, keepAlive: cfg.Params.KeepAlive > 0}
 	x.ctls = append(append(x.ctls, cfg.Controllers...), cfg.Spares...)
 	x.issuers, x.faultsIn, x.killed = map[uint16]int{}, map[scope.Scope]int{}, map[sim.NodeID]bool{}
 	x.lag, x.load, x.founders = map[sim.NodeID]sim.Duration{}, map[sim.NodeID]int{}, len(cfg.Controllers)
@@ -299,7 +297,7 @@ func (v *View) awaitDrain(s scope.Scope, a, b sim.NodeID, until sim.Time) {
 
 // loseSavedList handles the loss of a node's disk. A router is left with the controllers of its configuration.
 func (v *View) loseSavedList(node sim.NodeID) {
-	if i := v.Router(node); i >= 0 && !v.net.upToRevision6 {
+	if i := v.Router(node); i >= 0 {
 		v.Routers[i].known &= 1<<v.net.founders - 1
 	}
 }
@@ -320,7 +318,7 @@ func (v *View) Told(node sim.NodeID, m *model.Msg) {
 			r, retired := &v.Routers[i], v.Routers[i].retired
 			r.setKnown(net.bitOf(m.Peer), m.Kind == model.OpConnect)
 			// At its start a router is told of its configuration, which does not undo a list of members that it has saved.
-			if v.Now == r.bootedAt && !net.upToRevision6 {
+			if v.Now == r.bootedAt {
 				r.retired = retired
 			}
 			r.forgotten.put(net.bitOf(m.Peer), m.Kind == model.OpDisconnect)

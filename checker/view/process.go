@@ -21,9 +21,6 @@ func (v *View) Boot(node sim.NodeID) {
 		r.Up, r.bootedAt = true, v.Now
 		// A new process is told of the first members. Those that have joined since are in the list that it has saved.
 		r.known &^= 1<<v.net.founders - 1
-		if v.net.upToRevision6 {
-			r.known = 0
-		}
 		v.updateCutOff(r)
 		for _, i := range r.places {
 			v.placeChanged(i)

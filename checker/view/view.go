@@ -174,8 +174,7 @@ type Term struct {
 func New(cfg *model.Config) *View {
 	v := &View{Log: ledger.New(), byPlace: map[ledger.Place]int32{}, byTerm: map[model.TermID]int32{},
 		SDKs: ledger.Listeners{Hosts: cfg.SDKs}, net: newNetwork(cfg), Gossip: newGossip(cfg),
-		scopes: scope.NewCluster(cfg), params: &cfg.Params, calls: calls{routesTimeOut: !cfg.UpToRevision5},
-		servicePlaces: map[model.ServiceID][]int32{}}
+		scopes: scope.NewCluster(cfg), params: &cfg.Params, servicePlaces: map[model.ServiceID][]int32{}}
 	v.uses = map[sim.NodeID]*[maxControllers]use{}
 	v.History = history.New(history.Cluster{Now: &v.Now, Focus: &v.Focus, Controllers: v.net.ctls,
 		LastEvent: func(i int32) sim.Time { return v.Clock.Phase(scope.OfPlace(v.Places[i].Place, &v.SDKs)).Since }})

@@ -44,13 +44,11 @@ const (
 	fixLeaderCatchesUp      model.Suspect = 35
 	fixComputeIDs           model.Suspect = 36
 	fixAcceptLateRemoval    model.Suspect = 37
-	fixKeepModelChanges     model.Suspect = 39
 	fixListOfflineRouters   model.Suspect = 40
 	fixConfirmThroughLog    model.Suspect = 42
 	fixFollowersValidate    model.Suspect = 43
 	fixDropExpiredForwards  model.Suspect = 45
 	fixRefuseWhenRemoved    model.Suspect = 47
-	fixShedForwards         model.Suspect = 50
 	fixNoStaleRefusal       model.Suspect = 54
 	fixWaitForSlowLeader    model.Suspect = 56
 	fixBarrier              model.Suspect = 65

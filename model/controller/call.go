@@ -85,9 +85,6 @@ func (c *controller) targetsOf(call *pendingCall) (targets []target, someOffline
 func (c *controller) sendRoute(call pendingCall) {
 	c.serial++
 	call.req, call.deadline = c.serial, c.now.Add(routeTimeout)
-	if c.cfg.UpToRevision5 {
-		call.deadline = sim.Never
-	}
 	c.pendingDials = append(c.pendingDials, call)
 	check := c.checkOf(call.term, 0)
 	c.send(c.channel(call.router), model.Msg{Kind: model.Route, Req: call.req, Term: call.term, Service: check.Service,
@@ -141,7 +138,7 @@ func (c *controller) avoidTarget(call *pendingCall, code model.Code) {
 	if code == model.NotFound || code == model.Unusable {
 		c.markUnusable(call.target)
 	}
-	if code == model.NotFound || c.cfg.UpToRevision5 {
+	if code == model.NotFound {
 		call.excluded = call.term
 	}
 }

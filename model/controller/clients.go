@@ -184,7 +184,7 @@ func (c *controller) answerSessionRequest(host sim.NodeID, request, answer *mode
 	}
 	answer.Index = c.db.version(&access)
 	routers := &model.NodeList{}
-	if access.allowed || c.cfg.UpToRevision4 { // ListForIdentityAndServiceWithTx
+	if access.allowed { // ListForIdentityAndServiceWithTx
 		routers.Nodes = c.usableRouters(host)
 	} else if c.refersToOthers(host) {
 		answer.Code = model.Leaderless

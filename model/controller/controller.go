@@ -105,7 +105,7 @@ func newController(cfg *model.Config, self sim.NodeID) *controller {
 	if cfg.Release == model.Ideal {
 		c.release, c.db.ideal = model.Ziti210, true
 	}
-	c.db.checksCreates = cfg.Release == model.Reference && !cfg.UpToRevision4
+	c.db.checksCreates = cfg.Release == model.Reference
 	c.limiter.init(c.params, c.newWaitPool())
 	if cfg.Standalone {
 		c.limiter.fixWindow(standaloneWindow)

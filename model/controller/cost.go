@@ -34,9 +34,6 @@ type failureCost struct {
 // cheapest returns the target that a call takes. Among those of equal cost OpenZiti takes the first by id, and since
 // real ids are random, so is that order here.
 func (c *controller) cheapest(targets []target) target {
-	if c.cfg.UpToRevision5 {
-		return targets[0]
-	}
 	c.creditCosts()
 	order := c.cfg.Seed.Stream("terminators")
 	return slices.MinFunc(targets, func(a, b target) int {
@@ -62,9 +59,6 @@ func (c *controller) findCost(t target) int {
 
 // changeCost records the result of an attempt: a failure if the change is positive.
 func (c *controller) changeCost(t target, change int64) {
-	if c.cfg.UpToRevision5 {
-		return
-	}
 	c.creditCosts()
 	i := c.findCost(t)
 	if i < 0 {

@@ -198,17 +198,15 @@ func TestForwardsAreLimitedByWorkers(t *testing.T) {
 
 func TestFullQueueOfAFollowerRefusesOnlyThatFollower(t *testing.T) {
 	for _, test := range []struct {
-		release           model.Release
-		oneQueue, refuses bool
-		waiting, working  int64
+		release          model.Release
+		refuses          bool
+		waiting, working int64
 	}{
-		{model.Ziti210, false, true, 250, 65},
-		{model.Ziti210, true, false, 250, 64},
-		{model.Ziti140, false, true, 251, 1},
-		{model.Ziti100, false, false, 251, 1},
+		{model.Ziti210, true, 250, 65},
+		{model.Ziti140, true, 251, 1},
+		{model.Ziti100, false, 251, 1},
 	} {
 		r := newRig(t, test.release)
-		r.cfg.OneForwardQueue = test.oneQueue
 		r.lead()
 		r.connect(ctl1)
 		r.connect(ctl3)

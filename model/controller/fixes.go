@@ -213,15 +213,9 @@ func (c *controller) refuseSecondID(request *model.Msg, other model.TermID) {
 }
 
 // keepsWaiting reports whether a message that has waited too long for a router's send queue is kept. A change of the
-// data model has no timeout (controller/sync_strats/rtx.go), and is not dropped, except in earlier revisions (S39).
-// Nor is a notice of the fix for S03, which would only be repeated on the next connection.
-func (c *controller) keepsWaiting(m *model.Msg) bool {
-	if m.Kind == model.SDKAccess { // In OpenZiti, these permissions are part of the data model.
-		return !c.cfg.WithdrawnBugs
-	}
-	if m.Kind == model.TermDeleted {
-		return true
-	}
-	isModel := m.Kind == model.ChangeSet || m.Kind == model.DataState
-	return isModel && (!c.cfg.WithdrawnBugs || c.release == model.Reference || c.applies(fixKeepModelChanges))
+// data model, which includes the permissions of programs, has no timeout (controller/sync_strats/rtx.go). A notice of
+// the fix for S03 would only be repeated on the next connection.
+func keepsWaiting(m *model.Msg) bool {
+	return m.Kind == model.ChangeSet || m.Kind == model.DataState || m.Kind == model.SDKAccess ||
+		m.Kind == model.TermDeleted
 }

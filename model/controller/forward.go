@@ -30,7 +30,7 @@ type forwardedCommand struct {
 
 // forwardsOf returns the queue of a follower. The pointer is valid until the first call for another follower.
 func (c *controller) forwardsOf(follower sim.NodeID) *forwardQueue {
-	if c.cfg.OneForwardQueue || !c.profile.parallelForwards {
+	if !c.profile.parallelForwards {
 		follower = 0
 	}
 	for int(follower) >= len(c.forwards) {
@@ -40,16 +40,11 @@ func (c *controller) forwardsOf(follower sim.NodeID) *forwardQueue {
 }
 
 func (c *controller) forwardWorkers() int64 {
-	switch {
-	// Repeated requests would keep a single worker busy for ever (S50). OpenZiti has no setting for fewer than 64
-	// (controller/handler_peer_ctrl/command.go).
-	case c.db.ideal || c.profile.parallelForwards && !c.cfg.WithdrawnBugs:
-		return max(c.params.ForwardWorkers, model.DefaultParams().ForwardWorkers)
-	case c.profile.parallelForwards:
-		return c.params.ForwardWorkers
-	default:
+	if !c.db.ideal && !c.profile.parallelForwards {
 		return 1
 	}
+	// OpenZiti has no setting for fewer than 64 (controller/handler_peer_ctrl/command.go).
+	return max(c.params.ForwardWorkers, model.DefaultParams().ForwardWorkers)
 }
 
 // readyForwards returns a queue in which a worker is free for a command that waits, or nil.
@@ -76,7 +71,7 @@ func (c *controller) hasRoomToForward(follower sim.NodeID) bool {
 	q := c.forwardsOf(follower)
 	room := c.params.ForwardQueue - int64(q.waiting())
 	for i := q.head; i < len(q.queue) && room <= 0; i++ {
-		if q.queue[i].from != follower && !c.cfg.OneForwardQueue {
+		if q.queue[i].from != follower {
 			room++
 		}
 	}
@@ -113,7 +108,7 @@ func (c *controller) enqueueForwarded(from sim.NodeID, conn sim.ConnID, m model.
 	e, ok := m.Body.(*model.Entry)
 	sim.Assert(ok, "a forwarded command without an entry")
 	if !c.hasRoomToForward(from) {
-		if c.profile.queuesDeletes && !c.cfg.OneForwardQueue {
+		if c.profile.queuesDeletes {
 			c.out.Send(conn, model.Msg{Kind: model.ForwardReply, Req: m.Req, Code: model.RateLimited})
 		}
 		return
@@ -123,14 +118,11 @@ func (c *controller) enqueueForwarded(from sim.NodeID, conn sim.ConnID, m model.
 }
 
 // serveForward gives the next command to a free worker. OpenZiti carries it out however long it has waited. An optional
-// fix (S45) drops it if its follower has given up, and another (S50) if the answer may come too late.
+// fix (S45) drops it if its follower has given up.
 func (c *controller) serveForward() {
 	q := c.readyForwards()
 	f := q.pop()
 	if c.now > f.expires && c.applies(fixDropExpiredForwards) {
-		return
-	}
-	if c.cfg.WithdrawnBugs && c.now.Add(c.params.ForwardTimeout/2) > f.expires && c.applies(fixShedForwards) {
 		return
 	}
 	if c.dropsRepetition(f.body) {

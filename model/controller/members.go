@@ -39,7 +39,7 @@ type memberLists struct {
 
 // SnapshotTaken is called by the raft log when it has taken a snapshot, and dropped entries.
 func (c *controller) SnapshotTaken() {
-	if c.profile.listIndex != byCommand && c.cfg.Release < model.Reference && !c.cfg.UpToRevision6 {
+	if c.profile.listIndex != byCommand && c.cfg.Release < model.Reference {
 		c.lists.lastSnapshot = savedMembers{c.members, c.db.applied}
 	}
 }
@@ -117,7 +117,7 @@ func (c *controller) claimedTerm() uint64 {
 // the database does not have the index of the list (loadServers in controller/raft/fsm.go, since f147fc6b9). The list
 // then seems newer than the same list from a leader that has kept running (S46).
 func (c *controller) restartRaisesIndex() bool {
-	return c.profile.listIndex != byCommand && c.release != model.Reference && !c.cfg.Standalone && !c.cfg.UpToRevision5
+	return c.profile.listIndex != byCommand && c.release != model.Reference && !c.cfg.Standalone
 }
 
 // sendInitialAddresses sends a newly connected router the list of controllers. The OpenZiti release decides what the
@@ -128,11 +128,7 @@ func (c *controller) sendInitialAddresses(ch *channel) {
 	if c.cfg.Standalone && c.cfg.Release < model.ZitiGossip {
 		// Without raft OpenZiti sends no list, so its routers never learn of a leader (NewController in
 		// controller/controller.go). This message only completes the handshake.
-		hello := model.Msg{Kind: model.CtrlAddresses, Flags: c.capabilities()}
-		if c.cfg.UpToRevision6 {
-			hello.Body = c.members
-		}
-		c.send(ch, hello)
+		c.send(ch, model.Msg{Kind: model.CtrlAddresses, Flags: c.capabilities()})
 		return
 	}
 	switch c.profile.listIndex {

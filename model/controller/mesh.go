@@ -170,9 +170,6 @@ func (c *controller) peerUp(node sim.NodeID, conn sim.ConnID, dialedByPeer bool)
 
 	p.conn, p.outbound = conn, !dialedByPeer
 	p.lastHeard = c.now
-	if c.cfg.UpToRevision6 { // Since then, only the peer's hello shows that it has not refused the connection.
-		p.backoff = 0
-	}
 	c.out.Send(conn, model.Msg{Kind: model.PeerHello, Aux: c.version()})
 	returnedAt := p.failedAt.Add(c.now.Sub(p.failedAt) / 2) // Only the two bounds are known.
 	raftlog.Reconnected(c.log, c.now, node, p.lostAt, returnedAt, c.out)
@@ -189,7 +186,7 @@ func (c *controller) peerDown(node sim.NodeID, conn sim.ConnID) {
 	if p == nil || p.conn != conn {
 		return
 	}
-	wasRefused := p.version == 0 && !c.cfg.UpToRevision6
+	wasRefused := p.version == 0 // Only the peer's hello shows that it has accepted the connection.
 	p.conn, p.version, p.lostAt, p.failedAt = 0, 0, c.now, c.now
 	if c.gossip != nil {
 		c.gossip.PeersChanged()

@@ -207,8 +207,7 @@ func (c *controller) handleSubscribe(m model.Msg) {
 	}
 	// OpenZiti handles these requests in the order of their arrival (HandleReceive in subscribe_to_data_model.go starts no
 	// goroutine). Here they are tasks that can overtake each other, so an older one must not replace a newer one.
-	overtaken := history.sub.conn == ch.conn && m.Req < history.sub.id
-	if overtaken && (!c.cfg.UpToRevision6 || c.has(model.MendOrder)) {
+	if overtaken := history.sub.conn == ch.conn && m.Req < history.sub.id; overtaken {
 		return
 	}
 	history.sub = subscription{conn: ch.conn, id: m.Req, expiresAt: c.now.Add(c.params.LeaseTime),
@@ -336,8 +335,6 @@ func (c *controller) sendSDKAccess(ch *channel) {
 // an old copy has lost the order of those changes, so its lists count as new.
 func (c *controller) accessIndex(p *policy) uint64 {
 	switch {
-	case c.cfg.UpToRevision6:
-		return 0
 	case c.db.restoredFromOldCopy:
 		return c.db.applied
 	case p.bindStamp.index > uint64(len(c.cfg.Genesis)):

@@ -175,8 +175,7 @@ func (c *controller) waitsToCatchUp() bool {
 // checks the policies and schedules the raft write. A follower leaves the check to the leader, or one that lags would
 // refuse every retry.
 func (c *controller) createReference(m model.Msg) {
-	decides := c.log.IsLeader() || c.cfg.UpToRevision4
-	if code := c.checkPolicies(m.Router, m.Service); code != model.OK && decides {
+	if code := c.checkPolicies(m.Router, m.Service); code != model.OK && c.log.IsLeader() {
 		c.refuse(&m, code)
 		return
 	}
@@ -261,10 +260,10 @@ func (c *controller) answerAudit(request model.Msg) {
 	routerChecksum, modelIndex := request.Aux, c.db.modelIndex(request.Router)
 	answer := model.Msg{Kind: model.AuditReply, Code: model.OK, Req: request.Req, Index: c.db.applied,
 		Aux: modelIndex}
-	if c.leaderless() && !c.cfg.WithdrawnBugs {
+	if c.leaderless() {
 		answer.Code = model.Busy // Its copy may be arbitrarily old, so the router should not rely on it for long.
 	}
-	if !c.log.IsLeader() && !c.cfg.UpToRevision4 {
+	if !c.log.IsLeader() {
 		answer.Peer = c.log.Leader()
 	}
 	stored, ownChecksum := c.db.router(request.Router), uint64(0)
@@ -287,5 +286,5 @@ func (c *controller) answerAudit(request model.Msg) {
 // has undone.
 func (c *controller) skipsOutdatedChanges(history *routerModel, routerLogIndex uint64) bool {
 	n := len(history.changes)
-	return c.release == model.Reference && !c.cfg.UpToRevision4 && n > 1 && history.changes[n-2].index > routerLogIndex
+	return c.release == model.Reference && n > 1 && history.changes[n-2].index > routerLogIndex
 }

@@ -63,18 +63,14 @@ func (c *controller) keepsConnection(ch *channel) bool {
 func (c *controller) tellsTwinsApart(router sim.NodeID) bool {
 	isOwnDesign := c.release == model.Reference || c.db.ideal
 	hasTwin := slices.ContainsFunc(c.cfg.Twins, func(t model.Twin) bool { return t.Of == router })
-	return isOwnDesign && hasTwin && !c.cfg.UpToRevision6
+	return isOwnDesign && hasTwin
 }
 
 // refuseAfterHandshake closes a new connection after the router believes that it has connected (ziti#4196). It gets
 // no list of controllers, which only a router that was accepted does (RouterConnected in controller/settings.go).
 func (c *controller) refuseAfterHandshake(ch *channel, conn sim.ConnID) {
 	ch.conn = conn
-	if c.cfg.UpToRevision5 {
-		c.sendInitialAddresses(ch)
-	} else {
-		c.send(ch, model.Msg{Kind: model.CtrlAddresses}) // This only completes the handshake.
-	}
+	c.send(ch, model.Msg{Kind: model.CtrlAddresses}) // This only completes the handshake.
 	ch.conn = 0
 	c.out.Close(conn)
 }
@@ -205,7 +201,7 @@ func (c *controller) flushBacklogs() {
 		for ; done < len(ch.backlog); done++ {
 			next := &ch.backlog[done]
 			tooOld := c.now.Sub(next.at) > c.params.RequestTimeout
-			if drop := tooOld && !neverDrop && !c.keepsWaiting(&next.msg); drop {
+			if drop := tooOld && !neverDrop && !keepsWaiting(&next.msg); drop {
 				continue
 			}
 			sent := c.out.Send(ch.conn, next.msg)

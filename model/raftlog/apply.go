@@ -55,9 +55,6 @@ func (l *replica) applyDueEntries() bool {
 	clear(l.applyQueue[rest:])
 	l.applyQueue = l.applyQueue[:rest]
 	l.setApplyTimer()
-	if keep := l.trailingLogs(); l.cfg.UpToRevision5 && l.disk.applied > l.disk.base+2*keep {
-		l.compact(l.disk.applied - keep)
-	}
 	return true
 }
 

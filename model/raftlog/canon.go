@@ -61,9 +61,6 @@ func (l *replica) canonFollower(c *sim.Canon) {
 	if l.electionDeadline != sim.Never {
 		c.When("deadline", l.electionDeadline)
 	}
-	if l.cfg.UpToRevision4 {
-		c.When("caught-up", l.tickedUntil)
-	}
 }
 
 // canonLeader adds the state that only a raft leader has to the fingerprint by which the simulator detects a

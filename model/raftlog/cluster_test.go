@@ -25,6 +25,8 @@ type cluster struct {
 	loss    uint64 // messages lost, per thousand
 	cut     map[[2]sim.NodeID]bool
 	trace   bool
+	// compactsEarly makes each member check its log in every step, since few tests last until a check is due.
+	compactsEarly bool
 
 	steps   int
 	crashAt int // number of the step in which its node crashes
@@ -62,7 +64,6 @@ type member struct {
 	id       sim.NodeID
 	up       bool
 	life     uint32
-	skew     sim.Duration
 	log      Log
 	disk     sim.Disk[model.Msg]
 	out      *sim.Outbox[model.Msg]
@@ -76,8 +77,6 @@ type member struct {
 	restores int
 	applied  []sim.Time
 }
-
-func (m *member) now() sim.Time { return m.c.now.Add(m.skew) }
 
 type event struct {
 	at    sim.Time
@@ -160,7 +159,7 @@ func (c *cluster) boot(id sim.NodeID) {
 		host = c.between(m)
 	}
 	m.log = New(id, c.cfg, host)
-	c.step(id, func(out *sim.Outbox[model.Msg]) { m.log.Boot(m.now(), &m.disk, m.life, out) })
+	c.step(id, func(out *sim.Outbox[model.Msg]) { m.log.Boot(c.now, &m.disk, m.life, out) })
 }
 
 func (c *cluster) crash(id sim.NodeID) { c.nodes[id].up = false }
@@ -172,6 +171,9 @@ func (c *cluster) step(id sim.NodeID, f func(out *sim.Outbox[model.Msg])) {
 		m.out = sim.NewOutbox[model.Msg](nil)
 	}
 	m.out.Reset()
+	if l, ok := m.log.(*replica); ok && c.compactsEarly {
+		l.snapshots.due = 0
+	}
 	f(m.out)
 	effects := m.out.Effects()
 	n := len(effects)
@@ -265,7 +267,7 @@ func (c *cluster) handleEvent(e event) {
 	if e.p != nil {
 		if !c.cut[[2]sim.NodeID{e.from, e.node}] {
 			c.packets++
-			c.step(e.node, func(out *sim.Outbox[model.Msg]) { m.log.Receive(m.now(), e.from, e.p, out) })
+			c.step(e.node, func(out *sim.Outbox[model.Msg]) { m.log.Receive(c.now, e.from, e.p, out) })
 		}
 		return
 	}
@@ -274,7 +276,7 @@ func (c *cluster) handleEvent(e event) {
 	}
 	delete(m.timers, e.timer)
 	c.step(e.node, func(out *sim.Outbox[model.Msg]) {
-		if !m.log.Expire(m.now(), e.timer, out) {
+		if !m.log.Expire(c.now, e.timer, out) {
 			c.t.Fatalf("timer %d is nobody's", e.timer)
 		}
 	})
@@ -311,7 +313,7 @@ func (c *cluster) propose(id sim.NodeID, n int) (Ticket, model.Code) {
 	var code model.Code
 	m := c.nodes[id]
 	c.step(id, func(out *sim.Outbox[model.Msg]) {
-		t, code = m.log.Propose(m.now(), &model.Entry{Verb: model.CreateTerm, Service: 1, N: uint16(n), Router: 9,
+		t, code = m.log.Propose(c.now, &model.Entry{Verb: model.CreateTerm, Service: 1, N: uint16(n), Router: 9,
 			Term: model.NewTermID(9, 1, uint32(n))}, out)
 	})
 	return t, code

@@ -62,7 +62,6 @@ func (l *replica) checkLeadership() model.Code {
 func (l *replica) Elect(now sim.Time, out *sim.Outbox[model.Msg]) {
 	l.now, l.out = now, out
 	if !l.IsLeader() {
-		l.replayTicks()
 		if l.role == raft.StateFollower {
 			from := uint64(l.self)
 			_ = l.engine.Step(&raftpb.Message{Type: raftpb.MsgTimeoutNow.Enum(), From: &from})
@@ -145,7 +144,7 @@ func (l *replica) maybeProposeConfChange() bool {
 		}
 		id := uint64(change.node)
 		proposed := &raftpb.ConfChangeV2{Changes: []*raftpb.ConfChangeSingle{{Type: kind.Enum(), NodeId: &id}}}
-		if change.node == l.self && kind != raftpb.ConfChangeAddNode && !l.cfg.UpToRevision6 {
+		if change.node == l.self && kind != raftpb.ConfChangeAddNode {
 			proposed.Context = []byte(resignation)
 		}
 		err := l.engine.ProposeConfChange(proposed)
@@ -170,9 +169,5 @@ func (l *replica) SetLag(now sim.Time, d sim.Duration, out *sim.Outbox[model.Msg
 // Compact implements Log. The host saves its own state. A member that needs a snapshot gets the state of that moment.
 func (l *replica) Compact(now sim.Time, out *sim.Outbox[model.Msg]) {
 	l.now, l.out = now, out
-	if !l.cfg.UpToRevision5 {
-		l.takeSnapshot()
-	} else if keep := l.trailingLogs(); l.disk.applied > keep {
-		l.compact(l.disk.applied - keep)
-	}
+	l.takeSnapshot()
 }

@@ -39,7 +39,7 @@ func (l *replica) deferCommitNotice(m *raftpb.Message) bool {
 // hashicorp/raft have none.
 func (l *replica) withoutEarlyCommit(heartbeat *Packet) *Packet {
 	m := heartbeat.m
-	if to := l.peer(m.GetTo()); l.cfg.UpToRevision4 || to == nil || to.commitNotice == nil {
+	if to := l.peer(m.GetTo()); to == nil || to.commitNotice == nil {
 		return heartbeat
 	}
 	return &Packet{m: &raftpb.Message{Type: m.Type, To: m.To, From: m.From, Term: m.Term}}

@@ -25,13 +25,11 @@ func (s *snapshotClock) reset(now sim.Time) {
 // startSnapshotClock starts the clock of a member that has loaded its log, and snap with it. The member's own snapshots
 // are not saved, so the index of the last follows from where the log begins.
 func (l *replica) startSnapshotClock(snap snapshot, rng sim.Stream) {
-	l.snapshots = snapshotClock{rng: rng, due: sim.Never, index: snap.index}
+	l.snapshots = snapshotClock{rng: rng, index: snap.index}
 	if l.disk.base > snap.index {
 		l.snapshots.index = min(l.disk.applied, l.disk.base+l.trailingLogs())
 	}
-	if !l.cfg.UpToRevision5 {
-		l.snapshots.reset(l.now)
-	}
+	l.snapshots.reset(l.now)
 }
 
 // maybeSnapshot takes a snapshot if a check is due, and the log has grown enough since the last (shouldSnapshot).

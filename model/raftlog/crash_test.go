@@ -25,9 +25,9 @@ func TestCrashAtAnyEffectLosesNoCommand(t *testing.T) {
 func crashEverywhere(t *testing.T, every int64, atOnce bool) {
 	start := func() *cluster {
 		cfg := config(4, 3, 3, 1)
-		cfg.Params.SnapshotEvery, cfg.UpToRevision5 = every, true // The script is too short to wait for a compaction.
+		cfg.Params.SnapshotEvery = every
 		c := prepare(t, cfg)
-		c.atOnce = atOnce
+		c.atOnce, c.compactsEarly = atOnce, true
 		return c
 	}
 	plain := start()

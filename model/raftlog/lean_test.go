@@ -30,9 +30,9 @@ func rough(t *testing.T, seed uint64, lean bool) *cluster {
 	cfg.LeanRaft = lean
 	cfg.Params.PreVote = int64(min(1, draw.Below(4)))
 	cfg.Params.SnapshotEvery = [...]int64{2, 20, 500}[draw.Below(3)]
-	cfg.UpToRevision5 = seed%2 == 0 // Compactions are then far more frequent.
 	cfg.Params.CommitTimeout *= sim.Duration(draw.Below(2))
 	c := newCluster(t, cfg)
+	c.compactsEarly = seed%2 == 0
 	c.jitter = [...]sim.Duration{0, 20 * sim.Millisecond, 2 * sim.Second}[draw.Below(3)]
 	c.loss = [...]uint64{0, 20, 150}[draw.Below(3)]
 	return c

@@ -49,9 +49,9 @@ func logProperty(t *testing.T, plant func(c *cluster)) func(*rapid.T) {
 		n := rapid.IntRange(1, 5).Draw(rt, "controllers")
 		cfg := config(rapid.Uint64Range(0, 1<<20).Draw(rt, "seed"), n, rapid.IntRange((n+1)/2, n).Draw(rt, "voters"), 0)
 		cfg.Params.SnapshotEvery = rapid.Int64Range(2, 40).Draw(rt, "every")
-		cfg.UpToRevision5 = rapid.Bool().Draw(rt, "compacts at once")
 		m := &logMachine{log: map[uint64]int{}, where: map[int]uint64{}, state: map[uint64]uint64{}}
 		m.c = prepare(shrinking{t, rt}, cfg)
+		m.c.compactsEarly = rapid.Bool().Draw(rt, "compacts early")
 		m.c.jitter = 20 * sim.Millisecond
 		m.c.lie = m.applied
 		plant(m.c)

@@ -135,7 +135,7 @@ func (l *replica) handleSoftState(s *raft.SoftState) {
 		l.stopLeading(prevLeadTerm)
 	case prevRole == raft.StateFollower && s.RaftState != raft.StateFollower: // It has become a candidate.
 		l.resetElectionTimeout()
-	case prevRole == raft.StatePreCandidate && s.RaftState == raft.StateCandidate && !l.cfg.UpToRevision4:
+	case prevRole == raft.StatePreCandidate && s.RaftState == raft.StateCandidate:
 		l.resetElectionTimeout()
 	case leader != 0 && leaderChanged: // It follows a new leader.
 		l.randomizeNextCheck()
@@ -164,7 +164,6 @@ func (l *replica) stopLeading(term uint64) {
 	l.out.Disarm(timerTick)
 	// Tell observers. Without the flag On, this note means that the leadership has ended.
 	l.out.Note(model.Msg{Kind: model.NoteLeader, Index: term})
-	l.tickedUntil = l.now // the engine counts its ticks as a follower from here
 	l.randomizeJitter()
 	l.resetHeartbeatTimeout()
 	l.queuedConfChanges = l.queuedConfChanges[:0]

@@ -119,7 +119,6 @@ func (l *replica) Boot(now sim.Time, disk *sim.Disk[model.Msg], bootCount uint32
 	// Start the raft engine as a follower, with a random election timeout. What has been applied is known to be committed.
 	l.engine = l.newEngine()
 	l.term, l.committed = l.disk.term, max(l.disk.base, l.disk.applied)
-	l.tickedUntil = now
 	l.randomizeJitter()
 	l.resetHeartbeatTimeout()
 	if hasLog {
@@ -213,7 +212,6 @@ func (l *replica) Receive(now sim.Time, from sim.NodeID, p *Packet, out *sim.Out
 func (l *replica) passToEngine(now sim.Time, p *Packet) {
 	// Bring the engine up to date with the heartbeats and ticks that have bypassed it.
 	l.leaveIdle()
-	l.replayTicks()
 	l.incoming = snapshot{state: p.state} // the content of a snapshot travels beside the message
 
 	m := p.m
@@ -240,8 +238,6 @@ func (l *replica) passToEngine(now sim.Time, p *Packet) {
 // afterLeaderMessage restarts a follower's election timeout after the engine has processed the leader's message m.
 func (l *replica) afterLeaderMessage(now sim.Time, m *raftpb.Message) {
 	l.drainReady() // The steps below must see the role and the log as m has left them.
-	// A follower refuses votes for a while after it has heard from its leader. Count the ticks for that from now.
-	l.tickedUntil, l.tickedSinceContact = now, false
 	l.resetHeartbeatTimeout()
 	l.maybeResumeVoting(m) // a member that has lost its disk may have caught up
 }
@@ -250,7 +246,7 @@ func (l *replica) afterLeaderMessage(now sim.Time, m *raftpb.Message) {
 // a heartbeat from the leader it knows, without a newer commit index. Most events in a quiet cluster are such
 // heartbeats.
 func (l *replica) isPlainHeartbeat(m *raftpb.Message) bool {
-	return m.GetType() == raftpb.MsgHeartbeat && l.role == raft.StateFollower && !l.tickedSinceContact &&
+	return m.GetType() == raftpb.MsgHeartbeat && l.role == raft.StateFollower &&
 		l.leader == sim.NodeID(m.GetFrom()) && l.term == m.GetTerm() && l.committed >= m.GetCommit() &&
 		m.Context == nil
 }
@@ -259,7 +255,6 @@ func (l *replica) isPlainHeartbeat(m *raftpb.Message) bool {
 // calling the raft engine. It restarts the election timeout, and reuses the response packet while the leader and
 // the term stay the same.
 func (l *replica) answerHeartbeat(m *raftpb.Message) {
-	l.tickedUntil = l.now
 	l.resetHeartbeatTimeout()
 	if l.heartbeatResp == nil || l.heartbeatResp.m.GetTo() != m.GetFrom() || l.heartbeatResp.m.GetTerm() != m.GetTerm() {
 		l.heartbeatResp = &Packet{m: &raftpb.Message{

@@ -247,39 +247,6 @@ func TestIdleClusterRepeatsItsState(t *testing.T) {
 	}
 }
 
-// TestClockSkewDelaysNothing: changed clocks delay neither applies nor a failover beyond the usual time.
-func TestClockSkewDelaysNothing(t *testing.T) {
-	for seed := range uint64(40) {
-		cfg := config(seed, 3, 3, 0)
-		cfg.UpToRevision4 = true // Later revisions give a log only monotonic time.
-		c := newCluster(t, cfg)
-		l := c.elect()
-		c.commit(1)
-		c.run(sim.Hour)
-		jump := func(d sim.Duration) {
-			for _, m := range c.nodes[1:] {
-				m.skew = d
-			}
-		}
-		c.propose(l, 2)
-		c.run(20200 * sim.Microsecond) // committed, but not applied yet
-		jump(-30 * sim.Minute)
-		c.run(sim.Second)
-		if n := c.nodes[l].state.count; n != 2 {
-			t.Fatalf("seed %d: applied %d", seed, n)
-		}
-		c.run(sim.Duration(seed) * 100 * sim.Millisecond)
-		c.crash(l)
-		jump(-50 * sim.Minute)
-		if !c.runUntil(20*sim.Second, func() bool { n := c.leader(); return n != 0 && n != l }) {
-			t.Fatalf("seed %d: no leader", seed)
-		}
-		jump(sim.Hour)
-		c.run(20 * sim.Second)
-		c.commit(3)
-	}
-}
-
 // TestSingleMemberClusterCommits: a cluster of one works, and no outcome comes during Propose.
 func TestSingleMemberClusterCommits(t *testing.T) {
 	cfg := config(6, 1, 1, 0)

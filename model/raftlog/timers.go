@@ -26,22 +26,17 @@ func Heartbeats() []sim.TimerID { return []sim.TimerID{timerTick, timerElection,
 // electionClock decides when a member that does not lead starts an election. A message from the leader only moves
 // the deadline, and not the simulator's timer. If the timer fires before the deadline, it is set again.
 type electionClock struct {
-	rng                sim.Stream
-	jitter             sim.Duration // random part of the wait for a leader, drawn once per leader and not per heartbeat
-	electionDeadline   sim.Time
-	timerAt            sim.Time // when the timer fires; 0 if it is not set
-	tickedUntil        sim.Time // time up to which the library has counted its ticks
-	tickedSinceContact bool     // whether it has counted any since the last message of the leader
-	ticks              int      // ticks as leader, modulo the lease
+	rng              sim.Stream
+	jitter           sim.Duration // random part of the wait for a leader, drawn once per leader and not per heartbeat
+	electionDeadline sim.Time
+	timerAt          sim.Time // when the timer fires; 0 if it is not set
+	ticks            int      // ticks as leader, modulo the lease
 }
 
 // leaseTicks returns the engine's timeout in ticks, after which it checks for a quorum and gives up a transfer of
 // leadership. It outlasts the real lease, which checkLease keeps.
 func (l *replica) leaseTicks() int {
 	p := &l.cfg.Params
-	if l.cfg.UpToRevision4 {
-		return max(2, int(p.RaftLease/tickPeriod))
-	}
 	return int(max(p.RaftElection, p.RaftLease+2*l.tick) / l.tick)
 }
 
@@ -78,22 +73,6 @@ func (l *replica) randomBelow(d sim.Duration) sim.Duration {
 	return sim.Duration(l.rng.Below(uint64(d)))
 }
 
-// replayTicks gives the engine of a follower the ticks that have elapsed since the last call. A follower refuses
-// to vote during a lease, which the engine measures in ticks. TickQuiesced counts them without starting an
-// election. Since revision 5 a follower counts none, and so refuses for as long as it knows a leader.
-func (l *replica) replayTicks() {
-	if l.IsLeader() || !l.cfg.UpToRevision4 {
-		return
-	}
-	elapsedTicks := l.now.Sub(l.tickedUntil) / tickPeriod
-	l.tickedUntil = l.tickedUntil.Add(elapsedTicks * tickPeriod)
-	// Ticks beyond the length of the lease make no difference.
-	for i := min(elapsedTicks, sim.Duration(l.leaseTicks())); i > 0; i-- {
-		l.engine.TickQuiesced()
-		l.tickedSinceContact = true
-	}
-}
-
 // armElectionTimer sets the timer if it is not set, or would fire too late.
 func (l *replica) armElectionTimer() {
 	if l.IsLeader() || l.electionDeadline == sim.Never || l.timerAt != 0 && l.timerAt <= l.electionDeadline {
@@ -107,16 +86,9 @@ func (l *replica) armElectionTimer() {
 // leader move the deadline without re-arming the timer, so the timer may fire before the deadline has passed.
 func (l *replica) maybeCampaign() bool {
 	l.timerAt = 0 // The timer has fired, so it is no longer set.
-	// No deadline is ever set further ahead than this, so one that is means that the clock has jumped back.
-	longestTimeout := 2 * max(l.cfg.Params.RaftHeartbeat, l.cfg.Params.RaftElection)
-	clockWasSetBack := l.electionDeadline != sim.Never && l.electionDeadline.Sub(l.now) > longestTimeout
-	if clockWasSetBack && l.cfg.UpToRevision4 {
-		l.resetHeartbeatTimeout()
-	}
 	if l.IsLeader() || l.now < l.electionDeadline {
 		return false
 	}
-	l.replayTicks() // A follower's engine does not tick, so tell it how much time has passed.
 	l.resetElectionTimeout()
 	l.commitRemovalOfOtherVoter()
 	_ = l.engine.Campaign()
@@ -132,7 +104,7 @@ func (l *replica) maybeCampaign() bool {
 // That is safe, because both voters have the entry.
 func (l *replica) commitRemovalOfOtherVoter() {
 	voters, self := l.disk.conf.voters, uint64(l.self)
-	if l.cfg.UpToRevision6 || len(voters) != 2 || !l.isVoter(self) {
+	if len(voters) != 2 || !l.isVoter(self) {
 		return
 	}
 	entries := l.disk.slice(max(l.disk.applied, l.disk.conf.index)+1, l.disk.last()+1)

@@ -15,9 +15,6 @@ import (
 
 // TickOf returns the time between two heartbeats of a leader. It is Tick, unless the timeouts need a shorter one.
 func TickOf(cfg *model.Config) sim.Duration {
-	if cfg.UpToRevision4 {
-		return tickPeriod
-	}
 	const shortest = 10 * sim.Millisecond
 	return max(shortest, min(tickPeriod, cfg.Params.RaftLease/2, cfg.Params.RaftHeartbeat/2))
 }
@@ -30,9 +27,6 @@ func LongestElection(p *model.Params) sim.Duration { return 3*p.RaftHeartbeat + 
 // two cases of three, and the probability of a later one falls linearly.
 func (l *replica) randomizeNextCheck() {
 	l.randomizeJitter()
-	if l.cfg.UpToRevision4 {
-		return
-	}
 	if timeout := l.cfg.Params.RaftHeartbeat; l.rng.Chance(1, 3) {
 		l.jitter = timeout + min(l.jitter, l.randomBelow(timeout))
 	}
@@ -42,7 +36,7 @@ func (l *replica) randomizeNextCheck() {
 // forgetLeaderIfCandidate lets a follower vote for the member that it still takes for its leader. It refuses every
 // other candidate until its own timeout (requestVote and requestPreVote).
 func (l *replica) forgetLeaderIfCandidate(request *raftpb.Message) {
-	if !l.cfg.UpToRevision4 && l.leader == sim.NodeID(request.GetFrom()) && request.GetTerm() > l.term {
+	if l.leader == sim.NodeID(request.GetFrom()) && request.GetTerm() > l.term {
 		_ = l.engine.ForgetLeader()
 	}
 }
@@ -50,10 +44,7 @@ func (l *replica) forgetLeaderIfCandidate(request *raftpb.Message) {
 // contactEnd returns the last moment at which a peer counts towards the leader's lease (checkLeaderLease).
 func (l *replica) contactEnd(p *peer) sim.Time {
 	lease := l.cfg.Params.RaftLease
-	switch {
-	case l.cfg.UpToRevision4:
-		return p.lastContact.Add(max(lease, tickPeriod))
-	case p.lastContact == p.addedAt: // A new leader writes to its peers at once, so their first answer is not late.
+	if p.lastContact == p.addedAt { // A new leader writes to its peers at once, so their first answer is not late.
 		return p.lastContact.Add(lease)
 	}
 	return p.lastContact.Add(lease + l.tick/2)
@@ -85,9 +76,6 @@ func (l *replica) checkLease() {
 		l.drainReady()
 		return
 	}
-	if l.cfg.UpToRevision4 {
-		return
-	}
 	for i := range l.peers {
 		if end := l.contactEnd(&l.peers[i]) + 1; !l.hasLeaseAt(end) {
 			next = min(next, end)
@@ -107,7 +95,7 @@ const (
 // back. A leader sends that node no entries until its backoff ends.
 func Reconnected(log Log, now sim.Time, node sim.NodeID, lost, back sim.Time, out *sim.Outbox[model.Msg]) {
 	l, ok := log.(*replica)
-	if !ok || !l.IsLeader() || l.cfg.UpToRevision4 {
+	if !ok || !l.IsLeader() {
 		return
 	}
 	p := l.peer(uint64(node))

@@ -33,7 +33,7 @@ func (r *Router) handleRoute(ch *channel, m *model.Msg) {
 	state := r.stateOf(m.Term)
 	// OpenZiti knows a terminator until its removal is confirmed (Dial in dialer.go of router/xgress_edge and
 	// router/xgress_edge_tunnel).
-	deniesClosing := r.cfg.UpToRevision6 || r.cfg.Release >= model.Reference
+	deniesClosing := r.cfg.Release >= model.Reference
 	if state == model.Absent || state == model.Deleting && deniesClosing {
 		if !m.Term.SDK() && r.awaitsModel() || r.lacksPolicy(m.Service, m.N, m.Index) {
 			answer.Code = model.Failed // The controller keeps the row.

@@ -193,7 +193,7 @@ func (r *Router) resumeChannel(ch *channel) {
 // a real cluster show this in 4 of 14 cases. See Add in router/env/ctrls.go and UnderlayAdded in
 // common/ctrlchan/channel.go, 804f55abb.
 func (r *Router) notifyChannelAdded(ch *channel) {
-	waitsInQueue := len(r.queuedEvents) > 0 && !r.cfg.UpToRevision6
+	waitsInQueue := len(r.queuedEvents) > 0
 	canRace := r.profile.backgroundEvents && ch.ctrl == r.leader && !waitsInQueue
 	listenerRunsEarly := canRace && r.raceRNG.Below(7) < 2 // 2 of 7, as in the recordings
 	if listenerRunsEarly && !r.applies(fixNotifyWhenConnected) {
@@ -352,9 +352,7 @@ func (ch *channel) canon(c *sim.Canon, r *Router) {
 	c.Node("ctrl", ch.ctrl)
 	c.Int("phase", int64(ch.phase))
 	c.Flag("barred", ch.removedByOperator)
-	if !r.cfg.UpToRevision6 {
-		c.Flag("listed", ch.listed)
-	}
+	c.Flag("listed", ch.listed)
 	ch.redial.canon(c, r)
 	ch.refusals.canon(c, r.now)
 	c.Same(func(c *sim.Canon) {

@@ -18,7 +18,7 @@ func (r *Router) saveEndpoints(list []sim.NodeID) {
 		listed := slices.Contains(list, ch.ctrl)
 		ch.listed, hasChanged = listed, hasChanged || listed != ch.listed
 	}
-	if hasChanged && !r.cfg.UpToRevision6 {
+	if hasChanged {
 		record := model.Msg{Kind: model.Record, Index: r.newestList, Body: &model.NodeList{Nodes: list}}
 		r.out.Save(fileEndpoints, slotMembers, record)
 	}

@@ -12,7 +12,6 @@ var (
 	_ optional.OfflineQueuer  = env{}
 	_ optional.DeleteTracker  = env{}
 	_ optional.ControllerRing = env{}
-	_ optional.Revisioned     = env{}
 	_ core.Desirer            = env{}
 	_ core.Doorman            = env{}
 	_ core.FixRecorder        = env{}
@@ -54,12 +53,8 @@ func (e env) Draw() *sim.Stream { return &e.r.hostingRNG }
 // AnyController implements hosting.Env.
 func (e env) AnyController() sim.NodeID { return controllerOf(e.r.unlessRefusing(e.r.anyChannel())) }
 
-// ControllerAfter returns the next connected controller in a fixed cycle, or 0 if there is no other. The reference has
-// asked for it since the fourth revision, so it returns 0 in earlier ones.
+// ControllerAfter returns the next connected controller in a fixed cycle, or 0 if there is no other.
 func (e env) ControllerAfter(ctrl sim.NodeID) (next sim.NodeID) {
-	if e.r.cfg.WithdrawnBugs {
-		return noController
-	}
 	for i := range e.r.channels {
 		switch ch := &e.r.channels[i]; {
 		case !ch.registered || !ch.connected() || ch.ctrl == ctrl:
@@ -82,9 +77,6 @@ func (e env) ModelController() sim.NodeID {
 func (e env) QueuesOffline(ctrl sim.NodeID) bool {
 	return !e.r.channelTo(ctrl).connected()
 }
-
-// UpToRevision6 implements optional.Revisioned.
-func (e env) UpToRevision6() bool { return e.r.cfg.UpToRevision6 }
 
 // RemovesAsync reports whether ctrl has said in its hello that it takes removals without a timeout.
 func (e env) RemovesAsync(ctrl sim.NodeID) bool { return e.r.channelTo(ctrl).removesAsync }

@@ -63,7 +63,7 @@ func (r *Router) updateLeader(leader sim.NodeID) {
 // announces itself, so a router without a channel to that one would keep trusting the former.
 func (r *Router) checkLeader(from sim.NodeID, reply *model.Msg) {
 	switch {
-	case from != r.leader || r.cfg.UpToRevision4:
+	case from != r.leader:
 	case reply.Peer != noController:
 		r.updateLeader(reply.Peer)
 	case reply.Code == model.Busy: // It knows no leader.

@@ -69,8 +69,8 @@ func (p profile) omitsTimeline() bool { return p.comparesIndex }
 func (p profile) withBugs(cfg *model.Config) profile {
 	// Gyre's own algorithms have to keep every property, so they lose no controller as OpenZiti does.
 	isOwn := cfg.Release >= model.Reference
-	p.dialsByID = p.dialsByID && !isOwn && !cfg.UpToRevision6
-	p.keepsControllers = isOwn && !cfg.UpToRevision6
+	p.dialsByID = p.dialsByID && !isOwn
+	p.keepsControllers = isOwn
 	if cfg.On(bugFullStateLooksChanged) {
 		p.comparesIndex = true
 	}

@@ -25,7 +25,7 @@ type refusals struct {
 
 func (r *Router) avoidsRefusals() bool {
 	isOwnDesign := r.cfg.Release == model.Reference || r.cfg.Release == model.Ideal
-	return r.has(fixAvoidRefusingController) || isOwnDesign && !r.cfg.WithdrawnBugs
+	return r.has(fixAvoidRefusingController) || isOwnDesign
 }
 
 // countRefusal notes whether a controller's reply says that it cannot write at present. The reference can also tell
@@ -52,7 +52,7 @@ func (r *Router) retryIfAvoided(ch *channel) {
 	if !ch.refusals.persistent {
 		return
 	}
-	if reg, ok := r.registry.(optional.Retrier); ok && !r.cfg.UpToRevision4 {
+	if reg, ok := r.registry.(optional.Retrier); ok {
 		reg.RetrySoon()
 	}
 	if reg, ok := r.edge.registry.(optional.Retrier); ok && r.bestWithoutRefusals() != nil {

@@ -214,7 +214,7 @@ func (e *edge) takesOlderAccess(from sim.NodeID) bool {
 // router watches the policies of every program that binds, whatever its kind of login (checkForStateListener).
 func (e *edge) revokedServices(allowed []sim.NodeID) (services []model.ServiceID) {
 	cfg := e.r.cfg
-	if cfg.UpToRevision4 || !e.accessKnown || cfg.Release == model.Reference || cfg.Release == model.Ideal {
+	if !e.accessKnown || cfg.Release == model.Reference || cfg.Release == model.Ideal {
 		return nil
 	}
 	for _, c := range e.conns {

@@ -68,9 +68,9 @@ func (e *edge) isRemoved(session model.Token) bool {
 }
 
 // endSessionsOfRemovedIssuers ends the legacy sessions whose controller has left the cluster. In OpenZiti the other
-// controllers call such a login removed (controller/handler_edge_ctrl/heartbeat.go). Earlier revisions keep it (S48).
+// controllers call such a login removed (controller/handler_edge_ctrl/heartbeat.go).
 func (e *edge) endSessionsOfRemovedIssuers() {
-	if e.registry != nil && (!e.r.cfg.WithdrawnBugs || e.r.has(fixLeaveRemovedIssuer)) {
+	if e.registry != nil {
 		e.sessionsEnded(e.registry.Sessions(e.reportRemovedIssuer))
 	}
 }
@@ -79,8 +79,7 @@ func (e *edge) endSessionsOfRemovedIssuers() {
 // did.
 func (e *edge) reportRemovedIssuer(host sim.NodeID, session model.Token) bool {
 	issuer := session.Issuer()
-	if issuer == 0 || issuer == host || !e.r.channelTo(issuer).unlisted ||
-		e.r.cfg.WithdrawnBugs && !e.r.applies(fixLeaveRemovedIssuer) {
+	if issuer == 0 || issuer == host || !e.r.channelTo(issuer).unlisted {
 		return false
 	}
 	for _, c := range e.conns {

@@ -33,7 +33,6 @@ const (
 	fixNotifyWhenConnected     model.Suspect = 16
 	fixComputeIDs              model.Suspect = 36
 	fixReopenWindow            model.Suspect = 38
-	fixLeaveRemovedIssuer      model.Suspect = 48
 	fixAvoidRefusingController model.Suspect = 52
 	fixRevokeOnlyOwn           model.Suspect = 55
 	fixCreateKeepsHealth       model.Suspect = 75

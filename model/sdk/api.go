@@ -158,7 +158,7 @@ func (h *Host) dialOrSend() {
 // edge-apis/http_components.go). That matters only if the old connection can be dead, and so it is simulated where the
 // probes are. The model closes the old connection only when it needs one, which saves a timer.
 func (h *Host) closesIdleConnections() bool {
-	return h.isGoSDK() && h.config.Probes && !h.upToRevision6
+	return h.isGoSDK() && h.config.Probes
 }
 
 // sendRequest sends the current request over the connection to the controller. For a listener without a session it

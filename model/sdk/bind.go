@@ -84,7 +84,7 @@ func (h *Host) replaceUnreachableRouters() {
 // failed to reach before: while sdk-golang lacks a bind, makeMoreListeners dials every router of the session.
 func (h *Host) needsSpare() bool {
 	isLost := func(r router) bool { return r.chosen && !r.reachable() }
-	return !h.config.ForgetsSpares && slices.ContainsFunc(h.routers, isLost)
+	return slices.ContainsFunc(h.routers, isLost)
 }
 
 // updateNoUsableRouter maintains h.noUsableRouter, which is set while a program that binds at only a limited number of

@@ -42,11 +42,7 @@ const suspendThreshold = 40 * sim.Second
 // Host is one life of a process that hosts with an SDK. It implements sim.Node.
 type Host struct {
 	applies func(model.Suspect) bool // model.Config.Applies
-
-	withdrawnBugs bool // as in model.Config
-	upToRevision5 bool // likewise
-	upToRevision6 bool
-	on            func(model.Switch) bool // model.Config.On
+	on      func(model.Switch) bool  // model.Config.On
 
 	self            sim.NodeID
 	config          model.SDKHost
@@ -100,8 +96,7 @@ func New(cfg *model.Config, self sim.NodeID) sim.Node[model.Msg] {
 	var fixes model.Mends // in a run with ziti-gossip
 	h.config, fixes = cfg.Program(i)
 	h.switches = fixes.Switches().Union(h.config.Client.Switches())
-	h.on, h.applies, h.withdrawnBugs = cfg.On, cfg.Applies, cfg.WithdrawnBugs
-	h.upToRevision5, h.upToRevision6 = cfg.UpToRevision5, cfg.UpToRevision6
+	h.on, h.applies = cfg.On, cfg.Applies
 	h.closesExpiredLogin = cfg.ClosesExpiredLogins(h.config)
 	h.api.init(cfg, i, h.config.Issuer)
 	for k, node := range h.config.Via {

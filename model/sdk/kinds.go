@@ -52,12 +52,11 @@ func (h *Host) rebindLikeC(l *listener, r *router, b *bind) {
 
 // The proposed fixes of model.SuspectCures that can be switched on in a program.
 const (
-	fixPauseBeforeRebind  model.Suspect = 41
-	fixListenAgain        model.Suspect = 44
-	fixLeaveRemovedIssuer model.Suspect = 48
-	fixRedialSoon         model.Suspect = 49
-	fixProbeTimesOut      model.Suspect = 82
-	fixKeepTerminator     model.Suspect = 84
+	fixPauseBeforeRebind model.Suspect = 41
+	fixListenAgain       model.Suspect = 44
+	fixRedialSoon        model.Suspect = 49
+	fixProbeTimesOut     model.Suspect = 82
+	fixKeepTerminator    model.Suspect = 84
 )
 
 // rebindLikeGo is the reaction of sdk-golang to the end of a bind: it binds again at once, and refreshes its session.

@@ -21,7 +21,7 @@ func (h *Host) loginEnd() sim.Time {
 // in ZitiContextImpl.kt). The model takes the latest, which leaves the least time to find a controller. It leaves out
 // that older versions of ziti-sdk-c and ziti-sdk-jvm renewed within the last minute.
 func (h *Host) renewalDelay() sim.Duration {
-	if h.upToRevision6 || h.has(model.RenewsLate) {
+	if h.has(model.RenewsLate) {
 		return model.APISessionTimeout - 10*sim.Second
 	}
 	return model.APISessionTimeout * 5 / 6
@@ -74,14 +74,14 @@ func (h *Host) logOut() {
 // ziti/ziti.go, 9abff670f), and ziti-sdk-c before its next bind (schedule_rebind in library/bind.c, 3db0f6f3).
 func (h *Host) replacesSessionAfterLogout() bool {
 	keepsSession := h.has(model.KeepsDeadSession) || h.has(model.KeepsToken)
-	return (h.isGoSDK() || h.config.Client.Kind == model.CClient) && !keepsSession && !h.upToRevision5
+	return (h.isGoSDK() || h.config.Client.Kind == model.CClient) && !keepsSession
 }
 
-// leaveIssuer handles the news that the controller of a legacy session has been removed. Unless it has S48, the
-// program logs in at another one. The model cannot move a legacy session, so the new one is signed.
+// leaveIssuer handles the news that the controller of a legacy session has been removed. The program logs in
+// at another one. The model cannot move a legacy session, so the new one is signed.
 func (h *Host) leaveIssuer() {
 	state, issuer := &h.api, h.config.Issuer
-	if issuer == 0 || len(state.cluster) == 1 || h.withdrawnBugs && !h.applies(fixLeaveRemovedIssuer) {
+	if issuer == 0 || len(state.cluster) == 1 {
 		return
 	}
 	if state.conn != 0 {

@@ -188,7 +188,7 @@ func (e *Entry) String() string {
 		}
 	}
 
-	fmt.Fprintf(&b, "%s\n%s%s\n", markPlan, strings.TrimRight(e.Plan.ToSaved().String(), "\n")+"\n", markTrace)
+	fmt.Fprintf(&b, "%s\n%s%s\n", markPlan, strings.TrimRight(e.Plan.String(), "\n")+"\n", markTrace)
 	for _, line := range e.Trace {
 		b.WriteString(strings.TrimRight(line, " \t\r\n") + "\n")
 	}

@@ -10,7 +10,6 @@ import (
 
 	"gyre/checker"
 	"gyre/checker/verdict"
-	"gyre/internal/zitibase/facts"
 	"gyre/model"
 	"gyre/scenarios/plan"
 )
@@ -322,7 +321,7 @@ func (r *entryReader) parseScenarioAt(lines []string, at int) (*plan.Plan, error
 		return nil, err
 	}
 	plan.Name = r.entry.Name
-	return plan.FromSaved(), nil
+	return plan, nil
 }
 
 // staleError wraps err, the reason why a saved scenario no longer parses, in a *StaleError. So that the entry can still
@@ -388,11 +387,10 @@ func (r *entryReader) validateHeader() error {
 	if a.Name != e.Algorithm {
 		return r.errorf(r.firstLine+algorithmLine, "algorithm: %s is a version (write its release, %s)", e.Algorithm, a.Name)
 	}
-	runAs := e.OpenZiti
-	if e.Plan.IsUpToRevision6() {
-		runAs = facts.InRevision6(runAs)
-	}
-	if version, _, ok := model.ForVersion(runAs); ok && version.Release != a.Release {
+	// A version that Gyre did not know yet has run in the release that was then the newest.
+	version, _, isKnown := model.ForVersion(e.OpenZiti)
+	wasNewest := a.Release.HasFixSwitches() && a.Release < version.Release
+	if isKnown && version.Release != a.Release && !wasNewest {
 		return r.errorf(r.firstLine, "version: %s does not run %s (gyre run FILE -a VERSION tries another version)",
 			e.Algorithm, e.OpenZiti)
 	}

@@ -116,7 +116,8 @@ func headerLines() []headerLine {
 		{Help{Usage: "shuffle",
 			Text:   "Events of one instant come in an order that the seed chooses, instead of first come, first served.",
 			Reason: "it is for generated scenarios: what a person writes down has an order"}, (*parser).readShuffle},
-		{revisionHelp(), (*parser).readRevision},
+		{Help{Usage: "model N", Text: "No effect: every scenario runs in today's model.",
+			Reason: "earlier releases have written it into the files that they saved"}, (*parser).readModel},
 		{Help{Usage: "[TIME] settle SPAN [without=NODES]",
 			Text: "Ends every fault and half an upgrade, brings everything up, and checks after at most this long. " +
 				"What is broken at the nodes of without= stays broken: the others must converge beside them."}, nil},

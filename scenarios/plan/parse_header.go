@@ -278,3 +278,13 @@ func (p *parser) readTwin(args []string) {
 	}
 	p.plan.Twins = append(p.plan.Twins, [2]string{twin, original})
 }
+
+// readModel reads the line with which earlier releases chose one of their seven revisions of the model.
+func (p *parser) readModel(args []string) {
+	const lastRevision = 7
+	if len(args) != 1 || Serial(args[0], "") < 1 || Serial(args[0], "") > lastRevision {
+		p.errorf("model", "no release has had such a revision: remove the line, which has no effect")
+		return
+	}
+	p.checkOnlyLine("model")
+}

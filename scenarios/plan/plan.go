@@ -44,7 +44,6 @@ type Plan struct {
 	Twins       [][2]string // pairs of routers with one identity: the first uses that of the second
 	Manual      bool        // routers learn of controllers from connect directives and from other controllers only
 	Shuffle     bool        // events of one instant come in an order drawn from the seed
-	Revision    int         // of the model; 0 is the latest
 
 	Steps    []Directive  // in order of time
 	SettleAt sim.Time     // earliest start of the settle phase; 0 is right after the last step

@@ -101,9 +101,6 @@ func (p *Plan) printHeader(b *strings.Builder) {
 	for _, t := range p.Twins {
 		fmt.Fprintf(b, "twin %s of %s\n", t[0], t[1])
 	}
-	if p.Revision != 0 {
-		fmt.Fprintf(b, "model %d\n", p.Revision)
-	}
 	if p.Shuffle {
 		b.WriteString("shuffle\n")
 	}

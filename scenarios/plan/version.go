@@ -4,7 +4,6 @@ import (
 	"slices"
 	"strings"
 
-	"gyre/internal/zitibase/facts"
 	"gyre/model"
 	"gyre/sim"
 )
@@ -78,9 +77,6 @@ func (p *Plan) OwnVersion() string {
 func (p *Plan) OtherReleases(underTest model.Release, params *model.Params) []model.Release {
 	var list []model.Release
 	add := func(name string) {
-		if p.IsUpToRevision6() {
-			name = facts.InRevision6(name)
-		}
 		if a, _, ok := model.RunAs(name); ok {
 			list = append(list, a.Release, params.Tunneler(a.Release))
 		}

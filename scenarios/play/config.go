@@ -14,9 +14,6 @@ import (
 // buildConfig translates a scenario and the algorithm under test into the model's configuration: release, bugs,
 // initial policies and the role of each node.
 func buildConfig(p *plan.Plan, algorithm model.Algorithm, params model.Params, seed sim.Seed) *model.Config {
-	if p.UsesFirstRevision() {
-		params.KeepAlive = 0
-	}
 	names := p.Names()
 	services := map[string]model.ServiceID{}
 	for id, name := range names.Services {
@@ -27,9 +24,7 @@ func buildConfig(p *plan.Plan, algorithm model.Algorithm, params model.Params, s
 		Params: params, Seed: seed, Names: names, Voters: p.Voters,
 		Acted: new(model.Switches), Genesis: initialPolicies(p, services),
 		Hosted:     sdkHosts(p, services, algorithm.Release),
-		Standalone: p.Standalone, OneForwardQueue: p.HasOneForwardQueue(), Consulted: new(model.Switches),
-		WithdrawnBugs: p.HasWithdrawnBugs(), UpToRevision4: p.IsUpToRevision4(), UpToRevision5: p.IsUpToRevision5(),
-		UpToRevision6: p.IsUpToRevision6(),
+		Standalone: p.Standalone, Consulted: new(model.Switches),
 	}
 	c.SetAlgorithm(algorithm, algorithm.Switches())
 	// If the scenario names OpenZiti versions for some nodes, the others get the algorithm's version, as a number that can
@@ -88,9 +83,6 @@ func sdkHosts(p *plan.Plan, services map[string]model.ServiceID, release model.R
 		if s.Client != "" {
 			client, _ = model.ParseClient(s.Client) // The parser has validated it.
 		}
-		if p.UsesFirstRevision() {
-			client = client.InFirstRevision()
-		}
 		const noLeader = 0
 		routers, maxTerminators := p.Resolve(s.Via, noLeader), client.MaxRouters(s.Max)
 		// An SDK detects a silent connection with probes, which are costly to simulate. They matter only if the silence
@@ -100,7 +92,6 @@ func sdkHosts(p *plan.Plan, services map[string]model.ServiceID, release model.R
 		hosts = append(hosts, model.SDKHost{
 			Service: services[s.Service], Index: model.SDKIndex + uint16(len(hosts)), Via: routers,
 			Issuer: sessionIssuer(p, s, release), Client: client, Max: maxTerminators, Probes: needsProbes,
-			ForgetsSpares: p.UsesFirstRevision(),
 		})
 	})
 	return hosts
@@ -132,7 +123,7 @@ func findSilentFaults(p *plan.Plan) (awhile, forGood bool) {
 			touchesSDK := func(pair plan.Pair) bool { return mayBeSDK(pair.From) || mayBeSDK(pair.To) }
 			silencesSDK := slices.ContainsFunc(d.Pairs, touchesSDK) || slices.ContainsFunc(slices.Concat(d.Groups...), mayBeSDK)
 			isLong := latestEnd(p, i).Sub(d.At) >= routerPatience
-			awhile, forGood = true, forGood || silencesSDK && isLong && !p.UsesFirstRevision()
+			awhile, forGood = true, forGood || silencesSDK && isLong
 		case effects&harness.FreezesProcess != 0:
 			awhile = true
 		}

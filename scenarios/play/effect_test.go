@@ -27,7 +27,6 @@ var effects = []struct{ verb, head, without, with, line string }{
 	{"twin", web, "", "twin rtr2 of rtr1\n", `ctl\d  ~ applied ok .* create rtr2#1 web on=rtr1`},
 	{"shuffle", web, "", "shuffle\n", `rtr1  < starts(\n.*){0,60}\n.*ctl3  < starts`},
 	{"version", web, "", "version rtr1,ctl3 ziti-1.8.0\n", `^    0\.\d*s  ctl1  < peer-hello aux=180 +from ctl3`},
-	{"model", hosts, "model 1\n" + hostDies, "model 2\n" + hostDies, `^ *[2-4]m\d\d\.\d*s  ctl1  ~ applied ok .* delete rtr1#s`},
 	{"settle", web, "30s cut rtr1->ctl1\n50s settle 10s\n", "30s cut rtr1->ctl1\n40s settle 10s\n", `^   40\.000s  rtr1  ! heal`},
 
 	{"connect", web + "connect manual\n", "", "30s connect rtr1->ctl2\n", `^   30\.0\d\ds  rtr1  < connected +to ctl2`},
@@ -115,9 +114,6 @@ const alone = "cluster controllers=1 routers=1\nservice web on rtr1\n"
 // hosts is web with two processes with SDKs.
 const hosts = web + "sdk api via rtr1 x=2\n"
 
-// hostDies ends a program without a word to its router.
-const hostDies = "90s cut sdk1<->rtr1\n91s crash sdk1\n6m settle 1s\n"
-
 // Every directive has an effect that the trace shows. This finds directives that never reach the model.
 func TestEveryDirectiveShowsInTrace(t *testing.T) {
 	longtest.BeforeMerge(t, "it traces two runs for each directive")
@@ -155,7 +151,8 @@ func TestEveryDirectiveShowsInTrace(t *testing.T) {
 		}
 	}
 	for _, d := range plan.Directives() {
-		if !shown[d.Verb] && d.Verb != "expect" { // expect has no effect on a run; see TestUpdateRewritesOnlyExpectations
+		// These have no effect on a run; see TestUpdateRewritesOnlyExpectations and TestLineModelChangesNoRun.
+		if !shown[d.Verb] && d.Verb != "expect" && d.Verb != "model" {
 			t.Errorf("no effect of %s is shown", d.Verb)
 		}
 	}

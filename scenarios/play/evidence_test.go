@@ -82,7 +82,6 @@ func TestLagWithoutAQuorumIsNoViolation(t *testing.T) {
 
 cluster controllers=3 routers=1 voters=2
 seed 1
-model 6
 set latency=50ms
 set jitter=20ms
 

@@ -41,11 +41,8 @@ type heartbeatSkip struct {
 func newHeartbeatSkip(cfg *model.Config, now sim.Time, delay, jitter sim.Duration) *heartbeatSkip {
 	p, tick, roundTrip := &cfg.Params, raftlog.TickOf(cfg), 2*delay
 	dependsOnDraws := tick+roundTrip >= min(p.RaftHeartbeat, p.RaftLease)
-	// However short its lease, a leader keeps it if each heartbeat is answered before the next.
-	raftMayTimeOut := dependsOnDraws && roundTrip >= tick
-	if !cfg.UpToRevision4 { // Answers arrive a tick apart, whatever the latency.
-		raftMayTimeOut = max(roundTrip, tick/2+2*jitter) >= p.RaftLease
-	}
+	// Answers arrive a tick apart, whatever the latency.
+	raftMayTimeOut := max(roundTrip, tick/2+2*jitter) >= p.RaftLease
 	mayLookUnresponsive := roundTrip >= p.Unresponsive
 	mayLookSilent := p.HeartbeatEvery+p.HeartbeatCheck+roundTrip >= min(p.CloseSilent, p.LeaseSilent)
 	if p.HeartbeatEvery == 0 || raftMayTimeOut || mayLookUnresponsive || mayLookSilent {

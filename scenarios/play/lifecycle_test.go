@@ -158,7 +158,7 @@ func TestEverySpinIsAnIllegalLifeCycle(t *testing.T) {
 
 // The router wakes up to changes from a subscription that has ended, and gets them again from another controller.
 func TestReplayedChangesExplainDeletes(t *testing.T) {
-	p := plantest.Parse(t, "cluster controllers=2 routers=1\nservice web on rtr1\nseed 3\nmodel 4\nset send-queue=1\n"+
+	p := plantest.Parse(t, "cluster controllers=2 routers=1\nservice web on rtr1\nseed 3\nset send-queue=1\n"+
 		"link ctl2<->routers latency=100ms\n0s toggle web on rtr1 every=5s until=5s\n0s toggle web on rtr1 every=1s until=0s\n"+
 		"100ms pause rtr1\n"+strings.Repeat("100ms toggle web on rtr1 every=1s until=100ms\n", 3)+"30s100ms settle 1s\n")
 	if o := plantest.Play(t, p, "reference", quickly); o.Report.Deletes < 3 || o.Breaks(play.Linearizable) {

@@ -27,7 +27,6 @@ import (
 // Explain, Reproduces and Watch replay the run. A violated property, an exceeded limit and a failed assertion are
 // all outcomes. An error means that the options are invalid, or name a schedule that does not fit this run.
 func Run(p *plan.Plan, options Options) (*Outcome, error) {
-	options.Algorithm = inRevisionOf(p, options.Algorithm)
 	params := options.Algorithm.Release.Params()
 	if err := setParams(&params, model.SettingsOf(options.Algorithm.Version)); err != nil {
 		return nil, err
@@ -187,12 +186,10 @@ func (r *runner) buildWorld() {
 	w := sim.New[model.Msg](sim.Config{
 		Seed: r.config.Seed, Names: r.config.Names, Events: r.options.eventLimit(), Heap: steered.Heap, Link: link,
 		NoDigest: r.options.NoDigest, Shuffle: (r.plan.Shuffle || r.options.Shuffle) && steered.Order == nil,
-		NoHistory: steered.Order == nil, DialsAwaitResume: !r.config.UpToRevision5,
+		NoHistory: steered.Order == nil, DialsAwaitResume: true,
 	})
 	w.SetConnTimeouts(r.connTimeouts)
-	if !r.config.UpToRevision4 {
-		w.UseMonotonicClocks()
-	}
+	w.UseMonotonicClocks()
 	r.cluster.World = w
 	r.timeline = harness.New(r.cluster, cluster.Directives(), newResolver(r.plan, r.cluster, r.config.Names))
 	r.cluster.Timeline = r.timeline

@@ -120,7 +120,6 @@ func TestMonitorAllowsLeaderOfOldTerm(t *testing.T) {
 cluster controllers=5 routers=1
 service web on rtr1
 seed 1055639
-model 4
 
 200ms    restart ctl1
 3s927ms  pause ctl4
@@ -142,7 +141,6 @@ func TestCrashDuringRestoreKeepsSnapshot(t *testing.T) {
 cluster controllers=2 routers=1 spares=1
 service web on rtr1
 seed 5000829
-model 4
 set latency=150ms
 set jitter=70ms
 

@@ -70,8 +70,7 @@ func (r *Run) RouterPastDeadline(router sim.NodeID) bool {
 
 // pastWork is PastReaction, without the time that the log has spent on needed entries since the event.
 func (r *Run) pastWork(event sim.Time, extra sim.Duration) bool {
-	return r.PastReaction(event, extra) &&
-		(r.Config.UpToRevision6 || r.PastReaction(event, extra+r.View.of.LogWorkSince(event)))
+	return r.PastReaction(event, extra) && r.PastReaction(event, extra+r.View.of.LogWorkSince(event))
 }
 
 // PastReaction reports whether the time that Reaction allows after an outside event, and some extra time, has passed.

@@ -77,7 +77,7 @@ func (c *Cluster) enqueue(key subject, what string, msg model.Msg) {
 // usable it retries later. After OperatorPatience it records the request as skipped and moves on to the next.
 func (c *Cluster) sendRequest(q *queue) {
 	req := &q.requests[0]
-	if req.isWritten && !c.config.UpToRevision6 { // More attempts would keep a slow leader behind for ever.
+	if req.isWritten { // More attempts would keep a slow leader behind for ever.
 		c.finishRequest(q)
 		return
 	}
@@ -117,7 +117,7 @@ func (c *Cluster) sendRequest(q *queue) {
 // The service is meant for the new identity, and would be lost with the old one.
 func (c *Cluster) awaitsDropOfIdentity(req *request) bool {
 	bind, ok := req.msg.Body.(*model.Entry)
-	if !ok || bind.Verb != model.Bind || c.config.WithdrawnBugs {
+	if !ok || bind.Verb != model.Bind {
 		return false
 	}
 	q := c.operator.queues[subject{router: bind.Router}]
@@ -178,7 +178,7 @@ func (c *Cluster) checkTimeout(op sim.OpID) {
 // it would only put the leader further behind.
 func (c *Cluster) awaitsLeader(q *queue) bool {
 	hasPatience := c.Now().Sub(q.requests[0].queuedAt) <= q.requests[0].patience
-	return hasPatience && q.node == c.Leader() && !c.Paused(q.node) && !c.config.UpToRevision6
+	return hasPatience && q.node == c.Leader() && !c.Paused(q.node)
 }
 
 // handleReply handles the reply to an operation. After success or a permanent refusal the operator moves on to its
@@ -208,8 +208,7 @@ func (c *Cluster) handleReply(op sim.OpID, code model.Code) {
 	}
 }
 
-// noteLateReply records the success of an attempt that the operator has stopped waiting for. The step has been
-// carried out, although up to revision 6 the operator goes on trying.
+// noteLateReply records the success of an attempt that the operator has stopped waiting for.
 func (c *Cluster) noteLateReply(op sim.OpID, code model.Code) {
 	if q := c.operator.late[op]; q != nil && code == model.OK {
 		q.requests[0].isWritten = true

@@ -107,10 +107,8 @@ func (c *Cluster) setTunnelerFlag(router sim.NodeID, on bool) string {
 	case !on && !hasFlag:
 		return "has no tunneler flag"
 	}
-	if !c.config.WithdrawnBugs {
-		c.operator.patience = tunnelerFlagPatience
-		defer func() { c.operator.patience = OperatorPatience }()
-	}
+	c.operator.patience = tunnelerFlagPatience
+	defer func() { c.operator.patience = OperatorPatience }()
 	// write ignores the service policies of a router without the flag, so they must be written while it has the flag.
 	if on {
 		c.noTunneler[router] = false
@@ -134,7 +132,7 @@ func (c *Cluster) setTunnelerFlag(router sim.NodeID, on bool) string {
 // the scenario has taken away, if the operator gives up that write.
 func (c *Cluster) mayBeBound(key subject) bool {
 	isUnsettled := c.policies.uncertain[key] || c.operator.queues[key] != nil
-	return c.policies.hosted[key] > 0 || isUnsettled && !c.config.WithdrawnBugs
+	return c.policies.hosted[key] > 0 || isUnsettled
 }
 
 // eachHostedService calls visit for each service that the policies give a router, with its number of terminators.

@@ -4,7 +4,6 @@ import (
 	"slices"
 	"strings"
 
-	"gyre/internal/zitibase/facts"
 	"gyre/model"
 	"gyre/sim"
 )
@@ -42,9 +41,6 @@ func (c *Cluster) Run(id sim.NodeID, release string) {
 func (c *Cluster) configForRelease(release string) *model.Config {
 	algorithm, version, ok := model.RunAs(release)
 	sim.Assert(ok, "there is no release %s", release)
-	if c.config.UpToRevision6 {
-		algorithm, _, _ = model.RunAs(facts.InRevision6(release))
-	}
 	config := *c.config
 	for _, setting := range model.SettingsOf(algorithm.Version, c.Chosen...) {
 		name, value, _ := strings.Cut(setting, "=")
@@ -64,10 +60,9 @@ func (c *Cluster) configForRelease(release string) *model.Config {
 }
 
 // getsFixesUnderTest reports whether a node with the algorithm gets Gyre's fixes that the run has switched on. The
-// release under test does, and so does a later one. In the first six revisions, ziti-fixed was built on ziti-2.1.0.
+// release under test does, and so does a later one.
 func (c *Cluster) getsFixesUnderTest(a model.Algorithm) bool {
-	isNotOlder := a.Release > c.config.Release || c.config.UpToRevision6
-	return a.Version == "" && (a.Release == c.config.Release || a.Release.HasFixSwitches() && isNotOlder)
+	return a.Version == "" && (a.Release == c.config.Release || a.Release.HasFixSwitches() && a.Release > c.config.Release)
 }
 
 // finishUpgrade completes a partial upgrade of the controllers, because the cluster refuses writes while they run

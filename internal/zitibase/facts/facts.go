@@ -198,27 +198,6 @@ func (f *Fact) HasFix(version string) bool {
 	return !Older(version, f.Fixed[len(f.Fixed)-1]) || slices.ContainsFunc(f.Fixed, isBackport)
 }
 
-// InRevision6 returns the version as which the first six revisions of the model run a version of OpenZiti. They know
-// no backport after v1.1.17, v1.6.20 and v2.0.4 in their lines, and no version after v2.1.0-pre2. Any other name is
-// returned as it is.
-func InRevision6(name string) string {
-	version := "v" + strings.TrimPrefix(strings.TrimPrefix(name, "ziti-"), "v")
-	all := Releases()
-	isReleaseOfModel := slices.Contains(strings.Fields(all[len(all)-1].Facts), name)
-	switch {
-	case Numbers(version) == nil || isReleaseOfModel:
-		return name
-	case Older("v2.1.0-pre2", version):
-		return "v2.1.0-pre2"
-	}
-	for _, last := range []string{"v1.1.17", "v1.6.20", "v2.0.4"} {
-		if releaseLine(version) == releaseLine(last) && Older(last, version) {
-			return last
-		}
-	}
-	return name
-}
-
 // MendedFor returns the first stable version of a program after the given one that no longer has the bug, or "" if
 // there is none. The bug may be in the SDK that the program is built with.
 func (f *Fact) MendedFor(program, version string) string {

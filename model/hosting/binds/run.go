@@ -130,7 +130,7 @@ func (r *registry) addToDeleteSet(t *terminator) {
 func (r *registry) evaluateEstablish() {
 	order := slices.Clone(r.establishSet)
 	isMixed := slices.ContainsFunc(order, func(t *terminator) bool { return r.issuerFor(t) != r.issuerFor(order[0]) })
-	shuffle := int64(len(order)) > r.env.Params().SendQueue || isMixed && !optional.UpToRevision6(r.env)
+	shuffle := int64(len(order)) > r.env.Params().SendQueue || isMixed
 	var failed []sim.NodeID
 	for i := range order {
 		// One step of a Fisher-Yates shuffle, so that an early return uses no further random numbers.

@@ -2,7 +2,6 @@ package core
 
 import (
 	"gyre/model"
-	"gyre/model/internal/optional"
 	"gyre/sim"
 )
 
@@ -70,7 +69,7 @@ func (l *RunLoop[T]) RemoveDelay(repeatedAt sim.Time) sim.Duration {
 // time, and that answer may never come. It returns how soon the run loop has to wake to end the wait, or 0 without the
 // fix.
 func (l *RunLoop[T]) RemoveWaitLeft(sentAt sim.Time) sim.Duration {
-	if optional.UpToRevision6(l.env) || !Applies(l.env, fixCreateTimesOut) {
+	if !Applies(l.env, fixCreateTimesOut) {
 		return 0
 	}
 	return sentAt.Add(l.env.Params().OperationGuard + sim.Millisecond).Sub(l.env.Now())

@@ -9,7 +9,6 @@ import (
 
 	"gyre/model"
 	"gyre/model/hosting/core"
-	"gyre/model/internal/optional"
 	"gyre/sim"
 )
 
@@ -184,7 +183,7 @@ func (r *registry) sendRequest(t *term) bool {
 		return false
 	}
 	t.req, t.retryAt = m.Req, r.env.Now().Add(max(r.env.Params().RequestTimeout, model.IdealRetry))
-	if t.first == 0 && !optional.UpToRevision6(r.env) {
+	if t.first == 0 {
 		t.first = m.Req
 	}
 	return true

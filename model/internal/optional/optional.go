@@ -25,12 +25,3 @@ type Retrier interface{ RetrySoon() }
 
 // A DisconnectListener is a registry that wants to hear of a lost channel.
 type DisconnectListener interface{ Disconnected(ctrl sim.NodeID) }
-
-// A Revisioned is an environment that knows whether the run has the rules of an earlier revision of the model.
-type Revisioned interface{ UpToRevision6() bool }
-
-// UpToRevision6 reports whether env has the rules of the first six revisions.
-func UpToRevision6(env any) bool {
-	revisioned, ok := env.(Revisioned)
-	return ok && revisioned.UpToRevision6()
-}

@@ -70,9 +70,6 @@ func parseSavedByTest(name string, cause finding.Cause, body string) (*plan.Plan
 	if err != nil {
 		return nil, cli.Exit(cli.BadUsage, err)
 	}
-	if p.Revision != 0 {
-		p = p.FromSaved()
-	}
 	return p, nil
 }
 

@@ -54,7 +54,7 @@ func TestPassShowsTheHarmThatItHasExcused(t *testing.T) {
 		"excused web was unreachable for 5s (1m cut rtr1<->ctl1 for=5s); 1 recreation of rtr1 db (3m touch db)")
 	mustPrint(t, "run s.txt -a ziti-2.1.0 --json", 0, `"outage_ms":5000`, `"recreation_steps":["3m touch db"]`)
 
-	inDirWithScenario(t, "cluster controllers=3 routers=1\nsdk web via rtr1 x=3\nmodel 5\nseed 1\n10m pause sdk1,sdk2 for=1h\n"+
+	inDirWithScenario(t, "cluster controllers=3 routers=1\nsdk web via rtr1 x=3\nseed 1\n10m pause sdk1,sdk2 for=1h\n"+
 		"11m call web at ctl1 every=1m until=1h\nsettle 45m")
 	mustPrint(t, "run s.txt -a ziti-2.1.0", 0, "web was unreachable for 50 calls in 49m, although it had a healthy host")
 	mustPrint(t, "run s.txt -a ziti-2.1.0 --json", 0, `"failed_calls":50`)

@@ -87,7 +87,7 @@ func (f *RunFlags) writeCertificate(r *runreport.Report) (string, error) {
 				Name: run.Plan.Name, Algorithm: run.Algorithm.Name, Seed: run.Seed,
 				Set:   run.Plan.SettingsFor(run.Algorithm.Version, f.settings()...),
 				Event: loop.Event, Events: loop.Events, At: loop.At, Period: loop.Period, State: loop.State,
-				Plan: run.Plan.ToSaved().WithoutExpectations(),
+				Plan: run.Plan.WithoutExpectations(),
 			}
 			if err := certificate.Make(c); err != nil {
 				return "", cli.Exit(cli.InternalError, fmt.Errorf("internal error: the certificate: %w", err))

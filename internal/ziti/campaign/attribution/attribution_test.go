@@ -121,7 +121,7 @@ func TestEveryKnownBugIsDocumented(t *testing.T) {
 		t.Fatal(err)
 	}
 	for _, s := range suspects {
-		// Only saved runs of earlier revisions can meet a withdrawn bug, so the page leaves those out.
+		// No run meets a withdrawn bug, so the page leaves those out.
 		isWithdrawn := strings.HasSuffix(Named(s.id.String()).Title, "(withdrawn)")
 		if strings.Contains(string(page), s.id.String()) == isWithdrawn || model.SwitchesOf(s.id).OfKind(model.SuspectFix).Empty() {
 			t.Errorf("%s needs an entry in docs/openziti/open-bugs.md and a fix in model.SuspectCures", s.id)
@@ -153,8 +153,7 @@ func TestRowsLeftByADeleteStormBelongToS11(t *testing.T) {
 cluster controllers=3 routers=45
 services 2 on routers
 seed 3022014
-model 2
-set latency=400ms jitter=80ms forward-workers=1
+set latency=400ms jitter=80ms
 link ctl1<->routers latency=300ms jitter=30ms
 link ctl2<->routers latency=70ms jitter=7ms
 link ctl3<->routers latency=140ms jitter=14ms
@@ -245,7 +244,7 @@ func TestUnexplainedOutageHasItsSymptomAsCause(t *testing.T) {
 // Behind slow controllers, the gap of two seconds that an edit leaves (S31) becomes an outage of over a minute. That bug is
 // not documented to cause outages.
 func TestFailureThatOnlyAnUnlistedFixRemovesIsKnownWithoutAName(t *testing.T) {
-	got := attribute(t, "ziti-2.1.0", "cluster controllers=2 routers=1\nservice web on rtr1\nseed 1\nmodel 6\n"+
+	got := attribute(t, "ziti-2.1.0", "cluster controllers=2 routers=1\nservice web on rtr1\nseed 1\n"+
 		"0s elect ctl2\n0s lag controllers by=4s for=5m\n0s touch web\n0s disconnect rtr1->ctl2\n"+
 		"0s touch-identity rtr1\nsettle 45m\n")
 	if got != "reachable=unnamed" {
@@ -303,7 +302,7 @@ func TestRareViolationsAreKnown(t *testing.T) {
 			t.Fatal(err)
 		}
 		o := plantest.Play(t, plantest.Parse(t, string(text)), "ziti-2.1.0", play.Options{NoDigest: true, Lean: true, Hush: true})
-		if o.Violated() == nil && !strings.Contains(path, "one-forward-worker") {
+		if o.Violated() == nil {
 			t.Errorf("%s violates nothing", path)
 		}
 		e := newExperiment(o, trial.NewBudget(o, play.Run), ForLabel)
@@ -312,16 +311,6 @@ func TestRareViolationsAreKnown(t *testing.T) {
 				t.Errorf("%s: %s has the status %d without the known causes", path, property, status)
 			}
 		}
-	}
-}
-
-func TestOneWorkerForForwardedWritesNeedsNoExcuse(t *testing.T) {
-	text, err := os.ReadFile("testdata/one-forward-worker.txt")
-	if err != nil {
-		t.Fatal(err)
-	}
-	if got := attribute(t, "reference", string(text)); got != "" {
-		t.Errorf("got %q", got)
 	}
 }
 
@@ -371,8 +360,8 @@ func TestFollowerThatKnowsTheLeaderCanStillBeStale(t *testing.T) {
 
 // Here late copies bring a terminator back only twice, which no-spin does not call a spin.
 func TestIllegalLifeCycleBelongsToABugThatSpins(t *testing.T) {
-	const scenario = "cluster controllers=2 routers=1\nservices 30 on rtr1\nseed 9003985\nmodel 3\n" +
-		"set latency=200ms jitter=200ms forward-workers=1\n0s cut ctl2<->rtr1\n0s elect ctl2\n30s wipe rtr1\nsettle 2m\n"
+	const scenario = "cluster controllers=2 routers=1\nservices 30 on rtr1\nseed 9003985\n" +
+		"set latency=200ms jitter=200ms\n0s cut ctl2<->rtr1\n0s elect ctl2\n30s wipe rtr1\nsettle 2m\n"
 	if got := attribute(t, "ziti-2.1.0", scenario); !slices.Contains(strings.Fields(got), "linearizable=S45") {
 		t.Errorf("got %q", got)
 	}
@@ -380,13 +369,11 @@ func TestIllegalLifeCycleBelongsToABugThatSpins(t *testing.T) {
 
 func TestControllerThatLeavesWhileAProgramHosts(t *testing.T) {
 	longtest.BeforeMerge(t, "it runs several scenarios with and without fixes")
-	const tunneler, legacy = "sdk web via rtr1 client=ziti-edge-tunnel\n", "model 3\nsdk web via rtr1 legacy=ctl1\n"
+	const tunneler, legacy = "sdk web via rtr1 client=ziti-edge-tunnel\n", "sdk web via rtr1 legacy=ctl1\n"
 	for _, c := range []struct{ name, scenario, want string }{
 		{"it never hears of its removal",
 			tunneler + "30s unbind web on sdk1\n35s restart ctl1 down=20s\n45s leave ctl1\n2m bind web on sdk1\n" +
 				"3m restart sdk1", "no-missing=S47"},
-		{"the router of a legacy session restarts", legacy + "30s leave ctl1\n1m restart rtr1", "no-missing=S48"},
-		{"a program with a legacy session restarts", legacy + "30s leave ctl1\n1m restart sdk1", "no-missing=S48"},
 		{"the router repeats a create without its issuer", legacy + "30s disconnect rtr1->ctl1\n40s delete web on rtr1\n" +
 			"41s break rtr1<->controllers", "no-stuck=legacy-session"},
 		{"the issuer stays a member", legacy + "30s disconnect rtr1->ctl1\n1m restart sdk1", "no-missing=legacy-session"},
@@ -405,8 +392,7 @@ func TestWrongAnswerDoesNotSpeakAgainstTheFixOfALifeCycle(t *testing.T) {
 	got := attribute(t, "ziti-2.1.0", `cluster controllers=2 routers=1
 services 29 on rtr1
 seed 3
-model 3
-set latency=200ms jitter=200ms forward-workers=1
+set latency=200ms jitter=200ms
 30s half-open rtr1->ctl1
 38s restart rtr1 down=200ms
 49s lookup svc2 at ctl2

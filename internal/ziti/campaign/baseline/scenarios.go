@@ -98,8 +98,7 @@ func StartingWith(p *plan.Plan, release model.Algorithm) *plan.Plan {
 func Hash(p *plan.Plan) string {
 	bare := *p
 	bare.Story, bare.Expect = nil, nil
-	// Nor do the lines that keep a scenario as it was in the first revision of the model, whose baselines still fit.
-	bare.Revision = 0
+	// Stored baselines have hashes without this setting.
 	bare.Settings = slices.DeleteFunc(slices.Clone(p.Settings), func(s plan.Setting) bool {
 		return s == plan.Setting{Name: "keep-alive", Value: "0s"}
 	})
@@ -142,15 +141,12 @@ func (b *Baseline) IsFor(algorithm string) bool {
 
 // checksRevision has to grow whenever the checker begins to report something else about the same run. No fingerprint
 // could tell that from an edit of the model, whose effect on the counts is a regression.
-const checksRevision = 0
+const checksRevision = 5
 
-// Generator returns a fingerprint of the generator of scenarios, and of the revisions of the model and the checks. It
-// leaves out the time to settle, which follows the model's parameters: if those change, the counts are still to be
-// compared.
+// Generator returns a fingerprint of the generator of scenarios, and of the revision of the checks. It leaves out the
+// time to settle, which follows the model's parameters: if those change, the counts are still to be compared.
 func Generator() string {
-	const offset = 2 // It is part of the stored fingerprints.
-	modelRevision := new(plan.Plan).ToSaved().Revision
-	hashes := strconv.Itoa(modelRevision + checksRevision - offset)
+	hashes := strconv.Itoa(checksRevision)
 	for seed := range sim.Seed(64) {
 		p := generate.Plan(seed, generate.Config{SDKs: true, Depth: int(seed % 2)})
 		mutant := generate.Mutate(p, p, seed, p.Name)

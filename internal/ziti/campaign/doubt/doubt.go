@@ -118,10 +118,6 @@ func UnknownVersions(p *plan.Plan, tested string) []Doubt {
 			list = append(list, Doubt{RunAs: "in the model of " + oldest, Why: version + " is older, and hosts in another way"})
 			continue
 		}
-		if why := whyTooNewForRevision(p, version); why != "" {
-			list = append(list, Doubt{RunAs: "as OpenZiti " + facts.InRevision6(version), Why: why})
-			continue
-		}
 		add("ziti", "OpenZiti", version, version)
 	}
 	for _, c := range ClientsIn(p) {
@@ -142,22 +138,4 @@ func prereleaseHint(version, tested string) string {
 		return " (for the model of its prerelease, write -a " + a.Name + ")"
 	}
 	return ""
-}
-
-// whyTooNewForRevision says that the scenario names a revision of the model which runs a released version without its
-// latest fixes. It returns "" if that is not so.
-func whyTooNewForRevision(p *plan.Plan, version string) string {
-	if _, status := facts.Known("ziti", version); status != facts.Released || !p.IsUpToRevision6() {
-		return ""
-	}
-	fixesOf := func(version string) string {
-		a, _, _ := model.ForVersion(version)
-		return fmt.Sprint(a.Name, a.Fixes(), model.LackingBugs(version))
-	}
-	if fixesOf(version) == fixesOf(facts.InRevision6(version)) {
-		return ""
-	}
-	return fmt.Sprintf("revision %d of the model lacks the latest fixes of %s "+
-		"(in a scenario, remove the line \"model %[1]d\")",
-		p.Revision, version)
 }

@@ -45,7 +45,7 @@ func gapsBehindViolations(o *play.Outcome, tested string) (doubts []Doubt) {
 		return nil
 	}
 	for _, find := range []func() []Doubt{
-		s.afterFaults, s.fromUnreadVersion, s.fromOldRevision, s.fromRestore, s.fromCountedRefusals,
+		s.afterFaults, s.fromUnreadVersion, s.fromRestore, s.fromCountedRefusals,
 		s.fromSuppositions, s.fromLegacySessions,
 	} {
 		if Violates(o, doubts) {
@@ -97,24 +97,6 @@ func (s *situation) fromUnreadVersion() []Doubt {
 		o.Algorithm = newest
 		return o.Supposing(play.Supposed{})
 	}, fmt.Sprintf("%s was not read, and may have fixes of %s that its model lacks", s.tested, newest.Version))
-}
-
-// fromOldRevision finds the violations due to a revision of the model that lacks the latest fixes of a version.
-func (s *situation) fromOldRevision() []Doubt {
-	for _, version := range s.versions {
-		if why := whyTooNewForRevision(s.plan, version); why != "" {
-			latest := s.plan.Clone()
-			latest.Revision = 0
-			return s.unless(func(o play.Outcome) (*play.Outcome, error) {
-				// The run has the algorithm that its revision has for the version under test.
-				if released, _, ok := model.ForVersion(o.Algorithm.Version); ok {
-					o.Algorithm = released
-				}
-				return withPlan(latest)(o)
-			}, why)
-		}
-	}
-	return nil
 }
 
 // fromRestore finds the violations due to the command that restores a database, in a version that lacks it. There an

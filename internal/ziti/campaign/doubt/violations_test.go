@@ -33,7 +33,7 @@ func TestViolationThatDependsOnAGapIsNotKnown(t *testing.T) {
 		{"2.0.3", web + halfOpen, ""}, // Clients cannot reach db until TCP ends the connection.
 		{"2.0.3", web + proxy + halfOpen, ""},
 		{"ziti-1.8.0", web + halfOpen, ""},
-		{"2.0.3", "model 1\nsdk web via rtr1 x=2\n30s stall sdk2<->rtr1\n30.4s break rtr1<->ctl1\n13m settle 25m\n",
+		{"2.0.3", "sdk web via rtr1 x=2\n30s stall sdk2<->rtr1\n30.4s break rtr1<->ctl1\n13m settle 25m\n",
 			"silent for a minute"},
 		{"1.6.9", "# test\ncluster controllers=3 routers=1\nsdk web via rtr1\n5m cut sdk1<->controllers\n" +
 			"10m unbind web on sdk1\n40m touch web\nsettle 45m without=sdk1\n", "its login expires"},
@@ -100,33 +100,6 @@ func TestPassThatDependsOnAGapOfAClientIsNotKnown(t *testing.T) {
 		doubts := About(runAs(t, p, "1.6.9"))
 		if (want == "") != (doubts == nil) || doubts != nil && !strings.Contains(doubts[0].Why, want) {
 			t.Errorf("the doubts are %v, want %q, for %s", doubts, want, lines)
-		}
-	}
-}
-
-func TestOldRevisionProvesNothingAboutLaterFixes(t *testing.T) {
-	for _, c := range []struct {
-		revision int
-		version  string
-		want     bool
-	}{
-		{6, "2.0.9", true}, {6, "2.0.5", true}, {5, "1.6.22", true}, {6, "2.1.0-pre3", true},
-		{6, "2.0.4", false}, {6, "1.6.21", false}, {6, "2.1.0-pre2", false}, {7, "2.0.9", false}, {0, "2.0.9", false},
-	} {
-		p := plantest.Parse(t, "cluster controllers=3 routers=1\nservice web on rtr1\nsettle 1m")
-		p.Revision = c.revision
-		if doubts := UnknownVersions(p, c.version); (doubts != nil) != c.want {
-			t.Errorf("%s in revision %d has the doubts %v", c.version, c.revision, doubts)
-		}
-	}
-
-	// This scenario shows B57, which 1.6.22 has fixed.
-	p := plantest.Builtin(t, "restart-behind")
-	p.Revision = 6
-	for version, want := range map[string]bool{"1.6.21": false, "1.6.22": true} {
-		o := runAs(t, p, version)
-		if doubts := About(o); !Violates(o, nil) || Excuses(o, doubts) != want {
-			t.Errorf("%s violates %v, with the doubts %v", version, o.Violated(), doubts)
 		}
 	}
 }

@@ -8,7 +8,6 @@ import (
 	"gyre/internal/ziti/campaign/corpus"
 	"gyre/scenarios/corpusfile"
 	"gyre/scenarios/plan"
-	"gyre/scenarios/play"
 	"gyre/sim"
 )
 
@@ -59,32 +58,5 @@ func TestLostVerdictIsNoDrift(t *testing.T) {
 		if d, err := check(t, edit); d != nil || err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("got %v, want %q", err, want)
 		}
-	}
-}
-
-// The test data has Gyre's corpus as earlier releases have saved it. Nothing may ever record these files again.
-func TestFilesOfEarlierRevisionsKeepTheirRuns(t *testing.T) {
-	files, err := corpus.ReadAll([]string{"testdata/earlier"})
-	if err != nil || len(files) == 0 {
-		t.Fatalf("found %d files: %v", len(files), err)
-	}
-	for _, f := range files {
-		t.Run(corpus.TestName(f.Path), func(t *testing.T) {
-			t.Parallel()
-			if !f.Entry.Plan.IsUpToRevision5() {
-				t.Fatal("it is in the current revision")
-			}
-			r, err := f.Entry.Replay(play.Options{Lean: true})
-			switch {
-			case err != nil:
-				t.Error(err)
-			case f.Entry.IsTest(): // Its digest is that of a run with a mistake that has been corrected.
-				if r.Fault != nil || r.Limit != nil {
-					t.Error(r.Why)
-				}
-			case r.Digest != f.Entry.Digest || !HasVerdictOf(f.Entry, r):
-				t.Errorf("%s: %s", strings.Join(f.Entry.Drift(r), ", "), r.Why)
-			}
-		})
 	}
 }

@@ -18,7 +18,6 @@ func TestStoryShowsWhyAProgramDoesNotHost(t *testing.T) {
 		{"S44-ended-listener", "no-missing", "sdk1 gives up its listener"},
 		{"S44-ended-listener", "no-missing", "has ended its bind (denied), and never binds there again"},
 		{"S47-removed-controller", "no-missing", "ctl1, which has left the cluster, that it may not host web"},
-		{"S48-removed-issuer", "no-stuck", "ctl2 has left the cluster, and no other controller knows the session of sdk1"},
 		{"S49-slow-redial", "reachable", "sdk1 dials rtr1 again, after a pause of"},
 	} {
 		text, err := os.ReadFile("../../../../scenarios/suspects/" + c.scenario + ".txt")

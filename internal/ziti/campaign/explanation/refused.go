@@ -36,7 +36,6 @@ type routerEnv interface {
 	MayYetBeDeleted(id model.TermID, isDeleting bool) bool
 	QueuesOffline(ctrl sim.NodeID) bool
 	RemovesAsync(ctrl sim.NodeID) bool
-	UpToRevision6() bool
 }
 
 // A watchedEnv reports the sends that it refuses.

@@ -110,10 +110,3 @@ func TestDrillThatOnlyFixedReleaseFailsIsItsRegressionTest(t *testing.T) {
 		check.Equal(t, regression.File+" names ziti-fixed", strings.Contains(string(text), "algorithm  ziti-fixed\n"), true)
 	}
 }
-
-func TestFixedReleaseRunsTheScenariosOfEarlierRevisions(t *testing.T) {
-	c := fixedConfig(t)
-	i := slices.IndexFunc(c.baseScenarios, (*plan.Plan).IsUpToRevision5)
-	check.Equal(t, "a built-in scenario has an earlier revision", i >= 0, true)
-	check.Equal(t, "algorithms for it", len(c.algorithmsFor(c.baseScenarios[i])), 1)
-}

@@ -17,7 +17,7 @@ import (
 )
 
 // unnamedOutage is an outage that only the fix of S31 removes, although that bug is not documented to cause one.
-const unnamedOutage = "cluster controllers=2 routers=1\nservice web on rtr1\nseed 1\nmodel 6\n0s elect ctl2\n" +
+const unnamedOutage = "cluster controllers=2 routers=1\nservice web on rtr1\nseed 1\n0s elect ctl2\n" +
 	"0s lag controllers by=4s for=5m\n0s touch web\n0s disconnect rtr1->ctl2\n0s touch-identity rtr1\nsettle 45m\n"
 
 // alwaysRunning returns a campaign whose seeds all run one scenario. withFixes makes the runs that have all fixes.

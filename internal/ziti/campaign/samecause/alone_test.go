@@ -14,7 +14,7 @@ import (
 
 // A watcher sees the first delete of a spin, which is a failure of its own.
 func TestShrunkScenarioEndsBeforeALaterSpin(t *testing.T) {
-	p := plantest.Parse(t, "cluster controllers=2 routers=1\nservice web on rtr1\nseed 1\nmodel 5\n"+
+	p := plantest.Parse(t, "cluster controllers=2 routers=1\nservice web on rtr1\nseed 1\n"+
 		"0s watch web every=200ms until=12s\n1s elect ctl1\nsettle 10s\n")
 	options := play.Options{Algorithm: plantest.Algorithm(t, "ziti-1.1.8"), Lean: true, Hush: true}
 	before := plantest.Play(t, p, "ziti-1.1.8", options).Explain()

@@ -78,23 +78,20 @@ func expectsNothingToCheck(p *plan.Plan) bool {
 	})
 }
 
-// Dropped returns the lines of a scenario, and the settings in set, that no run would obey. Campaigns generate some of
-// those, so a scenario that was saved, and therefore names its revision of the model, may have them.
+// Dropped returns the lines of a scenario, and the settings in set, that no run would obey.
 func Dropped(p *plan.Plan, set []string) (gaps []Gap) {
 	params := model.DefaultParams()
 	allowed := params.ForwardWorkers
 	for _, s := range p.Settings {
-		if p.Revision == 0 {
-			_ = params.Set(s.Name, s.Value) // The parser has checked it.
-		}
+		_ = params.Set(s.Name, s.Value) // The parser has checked it.
 	}
 	for _, s := range set {
 		name, value, _ := strings.Cut(s, "=")
 		_ = params.Set(name, value) // A run reports an invalid setting.
 	}
-	if !p.HasWithdrawnBugs() && params.ForwardWorkers < allowed {
+	if params.ForwardWorkers < allowed {
 		gaps = append(gaps, Gap{"forward-workers", fmt.Sprintf("forward-workers has no effect below %d, which OpenZiti "+
-			"does not allow: remove the setting, or add the line \"model 3\"", allowed)})
+			"does not allow: remove the setting", allowed)})
 	}
 	for _, v := range p.Versions {
 		for _, name := range v.Nodes {

@@ -22,7 +22,7 @@ func Settings(p *plan.Plan, a model.Algorithm, set []string) (notes []string) {
 		_ = params.Set(name, value) // A run reports an invalid setting.
 	}
 	isUniform := p.Links == nil && !p.NamesVersions()
-	if !p.IsUpToRevision4() && p.Voters > 1 && isUniform && 2*params.Latency > params.RaftLease {
+	if p.Voters > 1 && isUniform && 2*params.Latency > params.RaftLease {
 		notes = append(notes, fmt.Sprintf("no leader can stay in office, because a round trip takes longer than its lease "+
 			"(raft-lease=%s)", display.Time(params.RaftLease)))
 	}

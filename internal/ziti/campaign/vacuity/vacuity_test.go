@@ -11,9 +11,8 @@ import (
 
 func TestNotes(t *testing.T) {
 	for steps, want := range map[string]string{
-		"1m restart rtr1":                "",
-		"set forward-workers=1":          "forward-workers has no effect",
-		"set forward-workers=1\nmodel 3": "",
+		"1m restart rtr1":       "",
+		"set forward-workers=1": "forward-workers has no effect",
 		"1m toggle web on rtr1 every=2s until=1m10s\n3m restart rtr1":   "",
 		"1m toggle web on rtr1 every=2s until=1m8s\n3m restart rtr1":    "strike: 3m restart rtr1; toggle leaves web removed; until=1m10s",
 		"1s host db on rtr2\n1m toggle web on rtr1 every=2s until=1m8s": "toggle leaves web removed",

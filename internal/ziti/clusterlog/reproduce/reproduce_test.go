@@ -96,7 +96,6 @@ cluster controllers=3 routers=2
 service web on routers
 service mail on rtr2
 seed 3
-model 4
 link controllers<->routers latency=40ms
 link ctl2<->routers latency=5ms
 1s       elect ctl2

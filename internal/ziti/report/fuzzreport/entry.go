@@ -21,7 +21,7 @@ func FillCase(c *ci.Case, e *corpusfile.Entry, diagram string) {
 
 // planLines returns the first and last line of the plan in its corpus file.
 func planLines(e *corpusfile.Entry) (first, last int) {
-	lines := strings.Count(strings.TrimRight(e.Plan.ToSaved().String(), "\n"), "\n") + 1
+	lines := strings.Count(strings.TrimRight(e.Plan.String(), "\n"), "\n") + 1
 	header, _, _ := strings.Cut(e.String(), e.Plan.String()[:min(len(e.Plan.String()), 16)])
 	first = strings.Count(header, "\n") + 1
 	return first, first + lines - 1

@@ -188,5 +188,5 @@ func (c *Certificate) parsePlan() (*plan.Plan, play.Options, error) {
 	if !ok {
 		return nil, play.Options{}, fmt.Errorf("the certificate is about the unknown algorithm %q", excerpt(c.Algorithm))
 	}
-	return plan.FromSaved(), play.Options{Algorithm: a, Seed: &c.Seed, Set: c.Set, NoChecks: true, NoDigest: true}, nil
+	return plan, play.Options{Algorithm: a, Seed: &c.Seed, Set: c.Set, NoChecks: true, NoDigest: true}, nil
 }

@@ -22,7 +22,7 @@ func lasso(t *testing.T) *Certificate {
 	if err != nil {
 		t.Fatal(err)
 	}
-	saved := p.ToSaved().String()
+	saved := p.String()
 	p.Settle = 3 * sim.Minute // by then the loop has closed
 	a, _ := model.LookupAlgorithm("ziti-1.0.0")
 	o, err := play.Run(p, play.Options{Algorithm: a})

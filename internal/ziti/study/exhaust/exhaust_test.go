@@ -61,7 +61,7 @@ func TestEqualStatesHaveEqualFutures(t *testing.T) {
 // subscribes twice, and the canonical state of the controller does not say which request it has handled last. Up to
 // revision 6 of the model, that can be the older one.
 func TestCanonicalStateAloneDiverges(t *testing.T) {
-	c := config(t, "ziti-1.4.0", "model 6\nservice web on rtr1\n20s restart rtr1\n25s host db on rtr1\n", 30)
+	c := config(t, "ziti-1.4.0", "service web on rtr1\n20s restart rtr1\n25s host db on rtr1\n", 30)
 	c.noCrashes = true
 	if searched(t, c).Diverged {
 		t.Error("equal memory went on differently")
