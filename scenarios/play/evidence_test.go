@@ -76,20 +76,17 @@ func TestChannelToANonMemberExcusesAnOutageOnlyWhileItLasts(t *testing.T) {
 	}
 }
 
-// The leader of two voters removes itself and dies before the others know that this is committed.
+// Three of five voters die before ctl2 has the last entry.
 func TestLagWithoutAQuorumIsNoViolation(t *testing.T) {
 	p := plantest.Parse(t, `# the quorum is lost for good.
 
-cluster controllers=3 routers=1 voters=2
-seed 1
-set latency=50ms
-set jitter=20ms
+cluster controllers=5 routers=1
 
-0s       restart ctl1,ctl2 down=200ms
-32s      host web on rtr1
-32s150ms leave ctl2
-33s150ms crash ctl2
-settle 20m
+1s       elect ctl1
+30s      cut ctl2<->controllers for=10s
+31s      host web on rtr1
+35s      crash ctl1,ctl3,ctl4
+settle 20m without=ctl1,ctl3,ctl4
 `)
 	o := plantest.Play(t, p, "reference", play.Options{Lean: true, NoDigest: true})
 	if v := o.Report.Verdict("replicated"); v.Status != verdict.Unknown {

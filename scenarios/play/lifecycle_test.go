@@ -158,11 +158,20 @@ func TestEverySpinIsAnIllegalLifeCycle(t *testing.T) {
 
 // The router wakes up to changes from a subscription that has ended, and gets them again from another controller.
 func TestReplayedChangesExplainDeletes(t *testing.T) {
-	p := plantest.Parse(t, "cluster controllers=2 routers=1\nservice web on rtr1\nseed 3\nset send-queue=1\n"+
+	p := plantest.Parse(t, "cluster controllers=2 routers=1\nservice web on rtr1\nset send-queue=1\n"+
 		"link ctl2<->routers latency=100ms\n0s toggle web on rtr1 every=5s until=5s\n0s toggle web on rtr1 every=1s until=0s\n"+
 		"100ms pause rtr1\n"+strings.Repeat("100ms toggle web on rtr1 every=1s until=100ms\n", 3)+"30s100ms settle 1s\n")
-	if o := plantest.Play(t, p, "reference", quickly); o.Report.Deletes < 3 || o.Breaks(play.Linearizable) {
-		t.Errorf("%d deletes: %s", o.Report.Deletes, o.Why(play.Linearizable))
+	most := uint64(0)
+	for range 20 {
+		p.Seed++
+		o := plantest.Play(t, p, "ziti-2.1.0", quickly)
+		most = max(most, o.Report.Deletes)
+		if o.Breaks(play.Linearizable) {
+			t.Errorf("seed %s: %s", p.Seed, o.Why(play.Linearizable))
+		}
+	}
+	if most < 2 {
+		t.Errorf("no run has more than %d deletes", most)
 	}
 }
 

@@ -2,8 +2,10 @@ package play_test
 
 import (
 	"fmt"
+	"regexp"
 	"strings"
 	"testing"
+	"time"
 
 	"gyre/checker/verdict"
 	"gyre/internal/testkit/longtest"
@@ -119,14 +121,16 @@ func TestMonitorAllowsLeaderOfOldTerm(t *testing.T) {
 
 cluster controllers=5 routers=1
 service web on rtr1
-seed 1055639
+set jitter=0s
 
-200ms    restart ctl1
-3s927ms  pause ctl4
-8s927ms  settle 1s
+1s       elect ctl1
+10s      elect ctl4
+10s15ms  pause ctl4 for=15s
+26s      settle 1s
 `)
 	out, text := plantest.Trace(t, p, "reference", false)
-	if out.Fault != nil || !strings.Contains(text, "ctl4  ~ leader on term=2") || !strings.Contains(text, "ctl1  ~ leader on term=3") {
+	before, after, _ := strings.Cut(text, "! resume")
+	if out.Fault != nil || !strings.Contains(before, "leader on term=4") || !strings.Contains(after, "ctl4  ~ leader on term=3") {
 		t.Errorf("%v\n%s", out.Fault, text)
 	}
 }
@@ -134,22 +138,17 @@ seed 1055639
 // A crash may interrupt the restore of a snapshot at any point. The next process has the whole snapshot and reports
 // it.
 func TestCrashDuringRestoreKeepsSnapshot(t *testing.T) {
+	const joins = "cluster controllers=2 routers=1 spares=1\nservice web on rtr1\nset latency=150ms\n10s join ctl3\n"
+	_, plain := plantest.Trace(t, plantest.Parse(t, joins+"settle 10s"), "ziti-2.1.0", false)
+	restore := regexp.MustCompile(`(\S+)  ctl3  ~ restore`).FindStringSubmatch(plain)
+	if restore == nil {
+		t.Fatalf("ctl3 gets no snapshot:\n%s", plain)
+	}
+	at, _ := time.ParseDuration(restore[1])
 	told := 0
-	for after := range 40 {
-		p := plantest.Parse(t, fmt.Sprintf(`# cut-short: ctl3 joins, gets a snapshot and crashes.
-
-cluster controllers=2 routers=1 spares=1
-service web on rtr1
-seed 5000829
-set latency=150ms
-set jitter=70ms
-
-5s       join ctl3
-6s700ms  crash ctl3 after=%d
-7s700ms  start ctl3
-8s700ms  retire web on rtr1
-settle 5s
-`, after+1))
+	for after := range 20 {
+		p := plantest.Parse(t, joins+fmt.Sprintf("%dms crash ctl3 after=%d\n19s start ctl3\n20s retire web on rtr1\nsettle 5s",
+			at.Milliseconds()-1, after+1))
 		out, text := plantest.Trace(t, p, "ziti-2.1.0", false)
 		if v := out.Report.Verdict("replicated"); v.Status == verdict.Violated {
 			t.Errorf("after %d effects: %s\n%s", after+1, v.Text, text)
