@@ -122,7 +122,7 @@ func (s *subject) Around(_ context.Context, saved *testCase) campaign.Round[*tes
 	if s.onlyExplains(saved) || saved.Plan.Plays(s.options.Algorithm) != nil {
 		return campaign.Round[*testCase]{}
 	}
-	return campaign.Round[*testCase]{Count: uint64(judge.Variants), Run: func(n uint64) result {
+	return campaign.Round[*testCase]{Count: judge.Variants, Run: func(n uint64) result {
 		out, err := s.review(judge.Variant(saved.Plan, n))
 		r := s.result(fmt.Sprintf("%s-variant-%d", saved.Plan.Name, n+1), 0, out, err)
 		if s.given != nil { // The test is about the given scenario, and a variant only about the saved finding.

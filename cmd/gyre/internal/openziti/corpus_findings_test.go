@@ -150,19 +150,3 @@ func TestRunOfCorpusFileShowsRecordedViolation(t *testing.T) {
 	variant := filepath.Join(corpusDir, "ziti-2.1.0+B24-no-orphan-early-remove.trace")
 	expectOutput(t, []string{"run", variant}, command.ExitViolated, "ziti-2.1.0+B24", "(no-orphan in ")
 }
-
-// A file that holds is not always evidence of a fix. Replay says why the list of findings does not call it fixed.
-func TestReplaySaysWhyAFileThatHoldsIsNotFixed(t *testing.T) {
-	dir := t.TempDir()
-	fixed := change(t, dir, "fixed.trace", lostSpin...)
-	sameRun := change(t, dir, "same.trace", "violates   no-spin", "violates   no-stuck")
-	skips := change(t, dir, "skips.trace", append([]string{"settle 15s", "2s crash ctl1,ctl2\n" +
-		"3s crash leader\nsettle 15s"}, lostSpin...)...)
-	expectOutput(t, []string{"replay", fixed}, command.ExitViolated, "1 holds now", "Findings: 1 fixed")
-	expectOutput(t, []string{"replay", sameRun}, command.ExitViolated, "1 holds now", "Findings: 1 stale",
-		"its finding is stale, not fixed: the run has not changed")
-	expectOutput(t, []string{"replay", skips}, command.ExitViolated, "1 holds now", "Findings: 1 stale",
-		"its finding is stale, not fixed: a directive was not carried out")
-	expectOutput(t, []string{"replay", fixed, skips}, command.ExitViolated, "2 holds now", "Findings: 1 stale",
-		"its finding is stale, not fixed, because of another file with the same cause")
-}

@@ -144,7 +144,7 @@ func TestSavedFailureWorksAsScenario(t *testing.T) {
 		t.Errorf("exit code %d\n%s%s", code, stdout, stderr)
 	}
 	stdout, stderr, code = cmdtest.Run(t, "trace", path, "--to", "1s")
-	if code != command.ExitOK || stderr != "" || !strings.Contains(stdout, "  ziti-1.8.0  seed 3\n") {
+	if code != command.ExitOK || stderr != "" || !strings.Contains(stdout, "  ziti-1.8.0  seed "+entries(t)[file].Seed+"\n") {
 		t.Errorf("exit code %d\n%s%s", code, stdout, stderr)
 	}
 }
@@ -161,17 +161,15 @@ func TestReplayReportsEachResult(t *testing.T) {
 		code int
 	}{
 		{"fine", change(t, dir, "fine.trace"), []string{"as recorded", "1 file: 1 as recorded"}, command.ExitOK},
-		{"digest", change(t, dir, "digest.trace", digest, "0123456789abcdef"), []string{"drifted",
-			"digest was 0123456789abcdef, is " + digest, "the run has all the recorded events, and differs elsewhere",
-			"accept it with: gyre replay --update "}, command.ExitViolated},
-		{"trace", change(t, dir, "trace.trace", digest, "0123456789abcdef", "-- trace --\n", "-- trace --\n    0.001s  other\n"),
-			[]string{"the first difference among the recorded events:", "  recorded: 0.001s other"}, command.ExitViolated},
-		{"rung", change(t, dir, "rung.trace", "closure", "lasso"), []string{"rung was lasso, is closure"}, command.ExitViolated},
-		{"lost", change(t, dir, "lost.trace", lostSpin...), []string{"holds now",
-			"no-spin was violated (relapse learned>dropped>deleted), now: ",
-			"the run has changed since the file was saved: the model of ziti-1.0.0 was corrected, or the scenario was edited"}, command.ExitViolated},
-		{"lost in the same run", change(t, dir, "blind.trace", "violates   no-spin", "violates   no-stuck"), []string{"holds now",
-			"the run is the same as when the file was saved, so Gyre has lost a known failure"}, command.ExitViolated},
+		{"digest", change(t, dir, "digest.trace", digest, "0123456789abcdef"), []string{"1 as recorded"}, command.ExitOK},
+		{"trace", change(t, dir, "trace.trace", "closure", "lasso", "-- trace --\n", "-- trace --\n    0.001s  other\n"),
+			[]string{"the first difference among the recorded events:", "  recorded: 0.001s other"}, command.ExitInconclusive},
+		{"rung", change(t, dir, "rung.trace", "closure", "lasso"), []string{"drifted", "rung was lasso, is closure",
+			"gyre replay --update"}, command.ExitInconclusive},
+		{"lost", change(t, dir, "lost.trace", lostSpin...), []string{"1 unknown", "Findings: 1 stale",
+			"no-spin was violated (relapse learned>dropped>deleted), now: ", "To update such a file"}, command.ExitInconclusive},
+		{"another property", change(t, dir, "blind.trace", "violates   no-spin", "violates   own-delete"),
+			[]string{"1 unknown", "Findings: 1 stale"}, command.ExitInconclusive},
 		{"stale", change(t, dir, "stale.trace", "settle", "31s      teleport rtr1\nsettle"), []string{"stale",
 			"stale.trace:22: teleport: unknown directive", "1 of 2 directives still apply, those before it",
 			"they violate no-spin anyway (relapse): web on rtr1"}, command.ExitViolated},
@@ -220,7 +218,7 @@ func TestReplayUpdate(t *testing.T) {
 	} {
 		before, _ := os.ReadFile(path)
 		stdout, _, code := cmdtest.Run(t, "replay", "--update", path)
-		if after, _ := os.ReadFile(path); code != command.ExitViolated || string(after) != string(before) {
+		if after, _ := os.ReadFile(path); code != command.ExitInconclusive || string(after) != string(before) {
 			t.Errorf("exit code %d\n%s", code, stdout)
 		}
 	}

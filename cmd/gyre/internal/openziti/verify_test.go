@@ -49,6 +49,11 @@ func TestVerifyAcceptsOnlyUntamperedCertificates(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
+	old := regexp.MustCompile(`\nstate \w+`).ReplaceAllString(string(text), "\nstate 1")
+	if err := os.WriteFile(path, []byte(strings.Replace(old, "\ncluster ", "\nmodel 3\ncluster ", 1)), 0o644); err != nil {
+		t.Fatal(err)
+	}
+	expectOutput(t, []string{"verify", path}, command.ExitOK, "the spin is proven again", "600 creates and 600 deletes")
 	type spoiling struct {
 		old, new, want string
 		code           int
@@ -56,7 +61,7 @@ func TestVerifyAcceptsOnlyUntamperedCertificates(t *testing.T) {
 	for _, x := range longtest.Every(3, []spoiling{
 		{"\nstate ", "\nstate z", "bad number", command.ExitBadUsage},
 		{"delete rtr1 web.0", "delete rtr2 web.0", "not as certified: period 1: action 1 is", command.ExitViolated},
-		{"handler-max=4ms", "handler-max=5ms", "not as certified: ", command.ExitViolated},
+		{"algorithm ziti-1.0.0", "algorithm reference", "unknown: the run is not the certified one", command.ExitInconclusive},
 		{"gyre certificate", "gyre", "is not a Gyre certificate", command.ExitBadUsage},
 	}) {
 		spoiled := filepath.Join(dir, "spoiled.cert")

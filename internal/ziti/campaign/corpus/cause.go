@@ -2,6 +2,7 @@ package corpus
 
 import (
 	"cmp"
+	"context"
 	"slices"
 	"strings"
 
@@ -35,7 +36,7 @@ func SetKind(e *corpusfile.Entry, v attribution.Violation) {
 }
 
 // HasOwnFixes reports whether an entry runs with one of Gyre's own fixes. Unlike a release, those are not frozen: the
-// entry runs with their present form, so it promises neither its digest nor that its violation stays.
+// entry runs with their present form, so its run may have violations that it lacked when it was saved.
 func HasOwnFixes(e *corpusfile.Entry) bool {
 	a, err := e.SavedFor()
 	return err == nil && !a.Switches().OfKind(model.SuspectFix, model.ProposedFix).Empty()
@@ -104,14 +105,11 @@ func AddCompanions(e *corpusfile.Entry, causes []string) {
 
 // Attribute replays an entry and attributes its violation. It returns nothing if the entry does not reproduce.
 func Attribute(e *corpusfile.Entry) []attribution.Violation {
-	if e.Plan == nil {
+	o := judge.Reproduce(context.Background(), e, play.Run)
+	if o == nil {
 		return nil
 	}
-	r, err := e.Replay(play.Options{NoDigest: true, Lean: true})
-	if err != nil || !r.Violated {
-		return nil
-	}
-	return judge.Causes(r.Outcome, play.Run, e.Property)
+	return judge.Causes(o, play.Run, e.Property)
 }
 
 // isAttributable reports whether the violation in an entry can be attributed to a bug.
@@ -130,7 +128,8 @@ type Index struct {
 }
 
 // Add adds a file and reports whether it can excuse any violation. One that shows a known violation cannot: it must
-// not hide one that looks the same, but that the fixes do not remove. Finding that out takes several runs.
+// not hide one that looks the same, but that the fixes do not remove. Finding that out takes several runs,
+// and if none of them shows its violation, it may be such a file.
 func (x *Index) Add(f File) bool {
 	if x.byCause == nil {
 		x.byCause, x.byBucket, x.byCompanion = map[string]File{}, map[verdict.Bucket]File{}, map[string]File{}
@@ -142,7 +141,7 @@ func (x *Index) Add(f File) bool {
 		return false
 	case cause != bucket.String() || f.Entry.IsTest():
 		x.byCause[cause] = preferred(x.byCause[cause], f)
-	case isAttributable(f.Entry) && slices.ContainsFunc(Attribute(f.Entry), attribution.Violation.IsKnown):
+	case isAttributable(f.Entry) && mayBeKnown(Attribute(f.Entry)):
 		return false
 	default:
 		x.byBucket[bucket] = preferred(x.byBucket[bucket], f)
@@ -151,6 +150,10 @@ func (x *Index) Add(f File) bool {
 		x.byCompanion[cause] = preferred(x.byCompanion[cause], f)
 	}
 	return true
+}
+
+func mayBeKnown(violations []attribution.Violation) bool {
+	return len(violations) == 0 || slices.ContainsFunc(violations, attribution.Violation.IsKnown)
 }
 
 // preferred returns the first of two files that is accepted, or else the first. That one may be zero.

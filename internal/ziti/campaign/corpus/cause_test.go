@@ -23,3 +23,17 @@ func TestFileOfDocumentedBugHidesNoUnexplainedViolation(t *testing.T) {
 		}
 	}
 }
+
+// Such a file may have shown a documented bug, and then it has never excused the other failures in its bucket.
+func TestRecordingThatNoSeedReproducesExcusesNothing(t *testing.T) {
+	e, err := Read("../../../../corpus/ziti-2.1.0-no-missing-operator-delete.trace")
+	if err != nil {
+		t.Fatal(err)
+	}
+	e.Notes, e.Plan.Steps = []string{"accepted: harmless"}, nil
+	var x Index
+	x.Add(File{Path: "a.trace", Entry: e})
+	if m, ok := x.Lookup(attribution.Violation{Bucket: e.Bucket()}); ok {
+		t.Errorf("it excuses %s", m.Cause)
+	}
+}

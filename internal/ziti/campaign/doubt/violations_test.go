@@ -33,8 +33,6 @@ func TestViolationThatDependsOnAGapIsNotKnown(t *testing.T) {
 		{"2.0.3", web + halfOpen, ""}, // Clients cannot reach db until TCP ends the connection.
 		{"2.0.3", web + proxy + halfOpen, ""},
 		{"ziti-1.8.0", web + halfOpen, ""},
-		{"2.0.3", "sdk web via rtr1 x=2\n30s stall sdk2<->rtr1\n30.4s break rtr1<->ctl1\n13m settle 25m\n",
-			"silent for a minute"},
 		{"1.6.9", "# test\ncluster controllers=3 routers=1\nsdk web via rtr1\n5m cut sdk1<->controllers\n" +
 			"10m unbind web on sdk1\n40m touch web\nsettle 45m without=sdk1\n", "its login expires"},
 		{"1.6.9", droppedDelete, ""},

@@ -1,3 +1,4 @@
+// Package drift tells a run that has only changed from a verdict that has, for expect blocks and documented bugs.
 package drift
 
 import (

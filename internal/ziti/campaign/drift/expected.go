@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"gyre/checker/verdict"
+	"gyre/internal/ziti/campaign/judge"
 	"gyre/scenarios/plan"
 	"gyre/scenarios/play"
 	"gyre/sim"
@@ -13,7 +14,7 @@ import (
 const nearbyEventsMax = 30_000_000
 
 // Expected compares a run with the expect blocks of its scenario. A violation that the run lacks is no mismatch if one
-// of the next NearbySeeds has it. The runs with those seeds are returned as nearby. run makes the run of o with another
+// of the next judge.NearbySeeds has it. The runs with those seeds are returned as nearby. run makes the run of o with another
 // seed.
 func Expected(o *play.Outcome, run func(sim.Seed) (*play.Outcome, error)) (
 	mismatches []play.Mismatch, nearby []*play.Outcome, err error,
@@ -21,7 +22,7 @@ func Expected(o *play.Outcome, run func(sim.Seed) (*play.Outcome, error)) (
 	isLost := func(m play.Mismatch) bool { return plan.Line{Text: m.Want}.Verdict() == verdict.Violated.String() }
 	mismatches = play.Mismatches(o)
 	var events uint64
-	for n := sim.Seed(1); n <= NearbySeeds && events < nearbyEventsMax && slices.ContainsFunc(mismatches, isLost); n++ {
+	for n := sim.Seed(1); n <= judge.NearbySeeds && events < nearbyEventsMax && slices.ContainsFunc(mismatches, isLost); n++ {
 		other, err := run(o.Seed + n)
 		if err != nil {
 			return nil, nil, err

@@ -37,12 +37,12 @@ func (s *subject) Decode(file *finding.Saved) (*Finding, error) {
 }
 
 // Replay implements campaign.Subject.
-func (s *subject) Replay(_ context.Context, f *Finding) runResult {
+func (s *subject) Replay(ctx context.Context, f *Finding) runResult {
 	if f.test != nil {
 		return s.tester().Replay(f.test, f)
 	}
 	if f.isUnaccepted {
-		return s.replayUnaccepted(f)
+		return s.replayUnaccepted(ctx, f)
 	}
 	c := s.config
 	a, _ := c.algorithm(f.Algorithm)
@@ -51,7 +51,7 @@ func (s *subject) Replay(_ context.Context, f *Finding) runResult {
 		return runResult{Doubt: "its scenario cannot be run: " + err.Error()}
 	}
 	if !play.Reproduces(out, f.Bucket) {
-		return s.variantResult(f, out, judge.WhyRecordingNotFixed(f.Entry, out))
+		return s.recheckChanged(ctx, f, out)
 	}
 	own := s.failureOf(listed{Violation: f.Violation, match: corpus.Match{Cause: f.Cause()}}, f)
 	own.Outdated = !f.Shrunk && c.Shrink >= 0
@@ -64,10 +64,27 @@ func (s *subject) Replay(_ context.Context, f *Finding) runResult {
 	return runResult{Failures: []*failure{own}}
 }
 
+// recheckChanged returns the result of a finding of an earlier run, whose own run out no longer has its violation.
+func (s *subject) recheckChanged(ctx context.Context, f *Finding, out *play.Outcome) runResult {
+	if f.Entry.IsTest() {
+		doubt := judge.WhyNotFixed(out, nil, f.Property, f.Entry.Digest)
+		if violated := out.Violated(); doubt == "" && len(violated) > 0 {
+			doubt = "it now violates " + violated[0]
+		}
+		return s.variantResult(f, out, doubt)
+	}
+	if nearby := judge.Reproduce(ctx, f.Entry, s.config.runPlan); nearby != nil {
+		return s.variantResult(f, nearby, "it fails with seed "+nearby.Seed.String())
+	}
+	r := s.variantResult(f, out, judge.NotReproduced)
+	r.Problems = append(r.Problems, judge.UnreproducedRecording(f.File))
+	return r
+}
+
 // replayUnaccepted fails the campaign while a recording shows its violation, even if no seed of the search finds that.
-func (s *subject) replayUnaccepted(f *Finding) runResult {
-	if r, err := f.Entry.Replay(play.Options{NoDigest: true, Lean: true}); err != nil || !r.Violated {
-		return runResult{Doubt: "it does not show its violation: gyre replay says whether that is fixed"}
+func (s *subject) replayUnaccepted(ctx context.Context, f *Finding) runResult {
+	if judge.Reproduce(ctx, f.Entry, play.Run) == nil {
+		return runResult{Doubt: judge.NotReproduced, Problems: []campaign.Problem{judge.UnreproducedRecording(f.File)}}
 	}
 	match := corpus.Match{Cause: corpus.Cause(f.Entry), File: f.File}
 	return runResult{Failures: []*failure{s.failureOf(listed{Violation: f.Violation, match: match}, f)}}
@@ -78,16 +95,16 @@ func (s *subject) Around(_ context.Context, f *Finding) round {
 	if f.test != nil {
 		return s.tester().Around(f.test, f)
 	}
-	if f.isUnaccepted {
+	if f.isUnaccepted || !f.Entry.IsTest() { // Its replay has tried the nearby seeds.
 		return round{}
 	}
 	a, _ := s.config.algorithm(f.Algorithm)
-	return round{Count: uint64(judge.SeedsAround), Run: func(n uint64) runResult {
-		out, doubt := judge.RunAround(f.Entry, a, n)
-		if out == nil {
-			return runResult{Doubt: doubt}
+	return round{Count: judge.Variants, Run: func(n uint64) runResult {
+		out, err := s.config.runPlan(judge.Variant(f.Plan, n), play.Options{Algorithm: a, NoDigest: true, Lean: true})
+		if err != nil {
+			return runResult{Doubt: "a variant cannot be run: " + err.Error()}
 		}
-		return s.variantResult(f, out, doubt)
+		return s.variantResult(f, out, judge.WhyNotFixed(out, nil, f.Property, 0))
 	}}
 }
 

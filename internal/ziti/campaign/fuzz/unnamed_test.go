@@ -17,8 +17,8 @@ import (
 )
 
 // unnamedOutage is an outage that only the fix of S31 removes, although that bug is not documented to cause one.
-const unnamedOutage = "cluster controllers=2 routers=1\nservice web on rtr1\nseed 1\n0s elect ctl2\n" +
-	"0s lag controllers by=4s for=5m\n0s touch web\n0s disconnect rtr1->ctl2\n0s touch-identity rtr1\nsettle 45m\n"
+const unnamedOutage = "cluster controllers=1 routers=1\nservice web on rtr1\nset reachable-within=15s\n" +
+	"1m lag ctl1 by=8s for=1m\n1m touch web\n1m touch-identity rtr1\nsettle 45m\n"
 
 // alwaysRunning returns a campaign whose seeds all run one scenario. withFixes makes the runs that have all fixes.
 func alwaysRunning(t *testing.T, text string, withFixes func(*plan.Plan, play.Options) (*play.Outcome, error)) Config {

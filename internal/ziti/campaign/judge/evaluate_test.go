@@ -139,11 +139,11 @@ func TestLaterVariantsShiftTheSteps(t *testing.T) {
 		v := judge.Variant(saved, uint64(n))
 		check.Equal(t, "seed", int(v.Seed-saved.Seed), n+1)
 		if v.Steps[2].At != saved.Steps[2].At {
-			check.Equal(t, "comes after the seeds", n >= judge.SeedsAround, true)
+			check.Equal(t, "comes after the seeds", n >= judge.NearbySeeds, true)
 			shifted++
 		}
 	}
-	check.Equal(t, "most are shifted", shifted > (judge.Variants-judge.SeedsAround)/2, true)
+	check.Equal(t, "most are shifted", shifted > (judge.Variants-judge.NearbySeeds)/2, true)
 }
 
 func TestViolationBelongsToALeadOfItsRunOrOfAnEarlierOne(t *testing.T) {

@@ -18,19 +18,21 @@ import (
 // This file says when a saved failure is fixed: if its own run is evidence of that, and its variants pass too. A shrunk
 // scenario barely fails, so a harmless edit can make it pass while its bug remains.
 
-var (
-	// SeedsAround is the number of variants that differ from a saved scenario only in their seeds. They come first, and
-	// are all that a recording has, since it is about one timing.
-	SeedsAround = trial.Careful.Holds - 1
+// SeedsAround is the number of further seeds that show whether a run is typical of its scenario.
+var SeedsAround = trial.Careful.Holds - 1
+
+const (
+	// NearbySeeds is the number of variants that differ from a saved scenario only in their seeds. They come first.
+	NearbySeeds = 64
 	// Variants is the number of variants of a regression test. The last ten also shift its steps.
-	Variants = SeedsAround + 10
+	Variants = NearbySeeds + 10
 )
 
 // Variant returns the n-th variant of a saved scenario, counting from 0. No fault gets longer.
 func Variant(saved *plan.Plan, n uint64) *plan.Plan {
 	p := saved.Clone()
 	p.Seed += 1 + sim.Seed(n)
-	if n < uint64(SeedsAround) {
+	if n < NearbySeeds {
 		return p
 	}
 	rng, shifted := saved.Seed.Stream("around/"+strconv.FormatUint(n, 10)), p.Clone()

@@ -1,14 +1,18 @@
 package judge
 
 import (
+	"context"
 	"slices"
 
 	"gyre/checker/verdict"
+	"gyre/internal/campaign"
+	"gyre/internal/cli"
 	"gyre/internal/ziti/campaign/attribution"
 	"gyre/internal/ziti/trial"
 	"gyre/model"
 	"gyre/scenarios/corpusfile"
 	"gyre/scenarios/play"
+	"gyre/sim"
 )
 
 // This file judges recordings, which are the saved failures that are expected to fail again.
@@ -37,27 +41,44 @@ func (r Recording) ViolationIn(failed *play.Outcome, run trial.RunFunc) attribut
 	return violations[max(0, i)]
 }
 
-// WhyRecordingNotFixed is WhyNotFixed for a replay that lacks the violation of a recording. A recording stands for its
-// whole run, so that must violate nothing else either.
-func WhyRecordingNotFixed(e *corpusfile.Entry, replay *play.Outcome) string {
-	why := WhyNotFixed(replay, nil, e.Property, e.Digest)
-	if violated := replay.Violated(); why == "" && len(violated) > 0 {
-		return "it now violates " + violated[0]
+// Almost any edit of the model moves the times of many events, and a shrunk scenario only just fails. So the bug of a
+// recording may need another seed, and some need one in a hundred. The search ends sooner if the runs are long.
+var (
+	recordingSeeds  = trial.Thorough.Seeds
+	recordingEvents = uint64(10_000_000)
+)
+
+// Reproduce returns the first run of a recording that has its violation, with its own seed or one of those that follow.
+// Without such a run it returns nil, which is no evidence that the bug is gone.
+func Reproduce(ctx context.Context, e *corpusfile.Entry, run trial.RunFunc) *play.Outcome {
+	a, err := e.SavedFor()
+	if err != nil || e.Plan == nil {
+		return nil
 	}
-	return why
+	events := uint64(0)
+	for n := 0; n < recordingSeeds && (n <= SeedsAround || events < recordingEvents) && ctx.Err() == nil; n++ {
+		p := e.Plan.Clone()
+		p.Seed += sim.Seed(n)
+		o, err := run(p, play.Options{Algorithm: a, NoDigest: true, Lean: true, Hush: true})
+		if err != nil {
+			return nil
+		}
+		if play.Reproduces(o, e.Bucket()) {
+			return o
+		}
+		events += o.Events
+	}
+	return nil
 }
 
-// RunAround runs the scenario of a recording with the n-th of the seeds that follow its own, counting from 0. doubt is
-// empty only if its property holds. The outcome is nil if the scenario cannot be run.
-func RunAround(e *corpusfile.Entry, a model.Algorithm, n uint64) (o *play.Outcome, doubt string) {
-	p := Variant(e.Plan, n)
-	o, _ = play.Run(p, play.Options{Algorithm: a, NoDigest: true, Lean: true})
-	switch trial.StatusOf(o, e.Property) {
-	case trial.Holds:
-		return o, ""
-	case trial.Violated:
-		return o, "the run with seed " + p.Seed.String() + " still violates " + e.Property
-	default:
+// NotReproduced is the doubt about a recording for which Reproduce finds no run.
+const NotReproduced = "neither its seed nor a nearby one shows its violation"
+
+// UnreproducedRecording returns the problem of such a file.
+func UnreproducedRecording(path string) campaign.Problem {
+	return campaign.Problem{
+		Outcome: cli.Inconclusive, Name: path, Reason: "no nearby seed shows their violations",
+		Remedy: "To update such a file, find a failing seed with gyre run FILE --seeds 10000, and save it with " +
+			"gyre shrink FILE --seed N -o NEW. If its bug is gone from the model, delete the file.",
 	}
-	return o, "the run with seed " + p.Seed.String() + " does not decide " + e.Property
 }

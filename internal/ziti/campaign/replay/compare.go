@@ -1,6 +1,7 @@
 package replay
 
 import (
+	"context"
 	"slices"
 	"strings"
 
@@ -9,15 +10,30 @@ import (
 	"gyre/internal/display"
 	"gyre/internal/safefile"
 	"gyre/internal/ziti/campaign/corpus"
+	"gyre/internal/ziti/campaign/judge"
 	"gyre/scenarios/corpusfile"
 	"gyre/scenarios/play"
 )
 
-// compareWithRecording sets r.Status by comparing a replay with the saved failure e, and adds lines that explain
-// any difference. A file has drifted if it still fails but details have changed; its last line is then the hint to
-// use --update.
+// reproduce returns the replay of a recording that has its violation, or else that with its own seed.
+func reproduce(ctx context.Context, e *corpusfile.Entry) (*corpusfile.Replayed, error) {
+	options := play.Options{Lean: true} // The lean raft makes the same runs as etcd's, and is faster.
+	own, err := e.Replay(options)
+	if err != nil || own.Fault != nil || own.Violated && own.Now == e.Bucket() {
+		return own, err
+	}
+	found := judge.Reproduce(ctx, e, play.Run)
+	if found == nil {
+		return own, nil
+	}
+	nearby := *e
+	nearby.Plan = found.Plan
+	return nearby.Replay(options)
+}
+
+// compareWithRecording sets r.Status by comparing the result of reproduce with the saved failure e, and adds lines that
+// explain any difference.
 func (r *File) compareWithRecording(e *corpusfile.Entry, replayed *corpusfile.Replayed) {
-	drift := e.Drift(replayed)
 	switch {
 	case replayed.Fault != nil && e.Property != verdict.Fault:
 		r.Status = Faulty
@@ -26,46 +42,22 @@ func (r *File) compareWithRecording(e *corpusfile.Entry, replayed *corpusfile.Re
 		r.Status = Unknown
 		r.addText("%s", replayed.Limit.Error())
 	case !replayed.Violated:
-		r.Status = Lost
+		r.Status, r.doubt = Unknown, judge.NotReproduced
 		r.addText("%s was violated (%s), now: %s", e.Property,
 			strings.TrimSpace(display.Evidence(e.Rung)+" "+e.Class), replayed.Why)
-		r.addText("%s", explainLostViolation(e, replayed))
+		if replayed.Digest == e.Digest {
+			r.addText("the run is the same as when the file was saved, so the checks have changed, and not the model")
+		}
 		r.reportFirstDifference(e, replayed)
-	case len(drift) > 0:
+	case replayed.Now != e.Bucket():
 		r.Status = Drifted
-		for _, d := range drift {
+		for _, d := range e.Drift(replayed) {
 			r.addText("%s", d)
 		}
 		r.reportFirstDifference(e, replayed)
-		others := slices.DeleteFunc(replayed.Outcome.Violated(), func(name string) bool { return name == e.Property })
-		if len(others) > 0 { // An updated file stands for these too, and has no record of them.
-			r.addText("the run also violates %s; not checked: whether that is new", strings.Join(others, ", "))
-		}
-		r.addText("accept it with: gyre replay --update %s", cli.Quote(r.File))
 	default:
 		r.Status = AsRecorded
 	}
-}
-
-// allowForFixes lets the findings of a recording with Gyre's own fixes decide, if its run has changed. A violation that
-// has become another one still needs a review, or the file would stand for it unseen.
-func (r *File) allowForFixes(replayed *corpusfile.Replayed) {
-	isSameViolation := r.Status == Drifted && replayed.Now == r.Entry.Bucket()
-	if r.changed && corpus.HasOwnFixes(r.Entry) && (isSameViolation || r.Status == Lost) {
-		r.followsFixes, r.Text = true, r.Text[:len(replayed.NotCarriedOut())]
-		r.addText("its run has changed, which is allowed: it has Gyre's fixes in their present form")
-	}
-}
-
-// explainLostViolation says why a recorded violation may no longer occur. If the digest is unchanged, the checker
-// has regressed. Otherwise the model or the scenario has changed.
-func explainLostViolation(e *corpusfile.Entry, now *corpusfile.Replayed) string {
-	if now.Digest == e.Digest {
-		return "the run is the same as when the file was saved, so Gyre has lost a known failure: find out why before " +
-			"you delete the file"
-	}
-	return "the run has changed since the file was saved: the model of " + e.Label() + " was corrected, or the " +
-		"scenario was edited (if you did neither, find out why before you delete the file)"
 }
 
 // reportFirstDifference reports where the replay first departs from the recorded lines of the trace.
@@ -91,9 +83,11 @@ func (r *File) updateFile(e *corpusfile.Entry, replayed *corpusfile.Replayed) {
 	if before.Accepted != "" { // The acceptance must not follow the file to another bucket.
 		corpus.SetCause(e, before.Cause.String())
 	}
-	r.Text = r.Text[:max(0, len(r.Text)-1)] // Drop the last line of the explanation, which advises to use --update.
-
-	// Accept has updated e, apart from its excerpt of the trace.
+	others := slices.DeleteFunc(replayed.Outcome.Violated(), func(name string) bool { return name == e.Property })
+	if len(others) > 0 { // The file stands for these too, and has no record of them.
+		r.addText("the run also violates %s; not checked: whether that is new", strings.Join(others, ", "))
+	}
+	e.Plan, e.Seed = replayed.Plan, replayed.Seed.String()
 	var err error
 	e.Trace, _, err = corpus.Trace(replayed.Outcome, e.Property, play.Options{})
 	if err == nil {

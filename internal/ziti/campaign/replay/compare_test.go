@@ -64,17 +64,18 @@ func TestRecordedViolationMayEndInAFaultOrALimit(t *testing.T) {
 		verdict.Fault: {Fault: &sim.Fault{}}, "no-spin": {Limit: &sim.Limit{}},
 	} {
 		var r File
-		r.compareWithRecording(&corpusfile.Entry{Property: property}, &corpusfile.Replayed{Outcome: outcome, Violated: true})
+		r.compareWithRecording(&corpusfile.Entry{Property: property}, &corpusfile.Replayed{Outcome: outcome, Violated: true,
+			Now: verdict.Bucket{Property: property}})
 		if r.Status != AsRecorded {
 			t.Errorf("%s: %s", property, r.Status)
 		}
 	}
 }
 
-func TestFileThatCannotBeUpdatedSaysSoInsteadOfTheHint(t *testing.T) {
+func TestFileThatCannotBeUpdatedSaysSo(t *testing.T) {
 	e, replayed := recorded(t)
 	replayed.Violated = true
-	r := File{File: filepath.Join(os.DevNull, "a.trace"), Status: Drifted, Text: []string{"difference", "hint"}}
+	r := File{File: filepath.Join(os.DevNull, "a.trace"), Status: Drifted, Text: []string{"difference"}}
 	r.updateFile(e, replayed)
 	if r.Status != Unwritten || len(r.Text) != 2 || !strings.HasPrefix(r.Text[1], "--update: ") {
 		t.Errorf("%s: %q", r.Status, r.Text)

@@ -11,7 +11,7 @@ import (
 	"gyre/scenarios/corpusfile"
 )
 
-// An earlier release has saved the test data. The file wrong-fix has failed with the fix that revision 5 once had.
+// An earlier release has saved the test data. The file wrong-fix has failed with a fix that it had.
 func TestSavedRunHasThePresentFormOfItsFixes(t *testing.T) {
 	asRecording := func(e *corpusfile.Entry) { e.Version = 1 }
 	otherRun := func(e *corpusfile.Entry) { e.Digest++ }
@@ -22,19 +22,16 @@ func TestSavedRunHasThePresentFormOfItsFixes(t *testing.T) {
 		outcome cli.Outcome
 	}{
 		"a test of the wrong fix":      {"wrong-fix", func(*corpusfile.Entry) {}, Fixed, cli.Holds},
-		"a recording of the wrong fix": {"wrong-fix", asRecording, Fixed, cli.Holds},
-		"a documented bug":             {"documented-beside-fix", otherRun, Known, cli.Holds},
-		"a bug that is switched on":    {"added-bug-beside-fix", otherRun, Known, cli.Holds},
+		"a recording of the wrong fix": {"wrong-fix", asRecording, Unknown, cli.Inconclusive},
+		"a documented bug":             {"documented-beside-fix", otherRun, AsRecorded, cli.Holds},
+		"a bug that is switched on":    {"added-bug-beside-fix", otherRun, AsRecorded, cli.Holds},
 		"an accepted test that still fails": {"added-bug-beside-fix", func(e *corpusfile.Entry) {
 			e.Version, e.Digest, e.Property = corpusfile.TestVersion, 1, "no-orphan"
 			e.Notes = []string{"cause: " + e.Algorithm + " B24", "accepted: harmless"}
 		}, Known, cli.Holds},
 		"another violation": {"documented-beside-fix", func(e *corpusfile.Entry) {
 			e.Digest, e.Class = 1, "another"
-		}, Drifted, cli.Violated},
-		"a release is frozen": {"documented-beside-fix", func(e *corpusfile.Entry) {
-			e.Digest, e.Algorithm = 1, "ziti-2.1.0"
-		}, Drifted, cli.Violated},
+		}, Drifted, cli.Inconclusive},
 	} {
 		e, err := corpus.Read("testdata/" + c.file + corpus.Extension)
 		check.Must(t, err)

@@ -1,4 +1,4 @@
-// Package replay runs corpus files again. A recording must give the recorded result, and a regression test must pass.
+// Package replay runs corpus files again. A recording must show its violation, and a regression test must pass.
 // The package is a subject of package campaign that has no search.
 package replay
 
@@ -22,8 +22,8 @@ import (
 	"gyre/internal/textfile"
 	"gyre/internal/ziti/campaign/baseline"
 	"gyre/internal/ziti/campaign/corpus"
-	"gyre/internal/ziti/campaign/drift"
 	"gyre/internal/ziti/campaign/explanation"
+	"gyre/internal/ziti/campaign/judge"
 	"gyre/internal/ziti/trial"
 	"gyre/model"
 	"gyre/scenarios/corpusfile"
@@ -32,12 +32,11 @@ import (
 
 // Results of a replay.
 const (
-	AsRecorded = "as recorded"
+	AsRecorded = "as recorded" // its seed or a nearby one shows the violation
 	Updated    = "updated"
-	Drifted    = "drifted"       // still violated, but the evidence, class or digest has changed
-	Lost       = "holds now"     // the violation is gone
+	Drifted    = "drifted"       // violated only with other evidence, or in another class
 	Stale      = "stale"         // a directive of the scenario is no longer valid
-	Unknown    = "unknown"       // a limit was reached
+	Unknown    = "unknown"       // no run shows the violation, or one has reached a limit
 	Faulty     = "fault"         // an assertion in Gyre itself failed
 	Unreadable = "not readable"  // not a corpus file, or incomplete
 	Unwritten  = "not updatable" // the file cannot be written
@@ -50,7 +49,7 @@ const (
 	Fixed        = string(finding.Fixed)
 )
 
-var statuses = []string{AsRecorded, Updated, Fixed, Known, New, StillFailing, Drifted, Lost, Stale, Unknown, Faulty,
+var statuses = []string{AsRecorded, Updated, Fixed, Known, New, StillFailing, Drifted, Stale, Unknown, Faulty,
 	Unreadable, Unwritten}
 
 // Schema is the version of the format of gyre replay --json. Fields may be added, but never change their meaning.
@@ -101,14 +100,9 @@ type File struct {
 	failed  []finding.Occurrence // of a regression test
 	risen   *baseline.Regression // if it is a file of regressions
 
-	followsFixes bool // the run of a recording has changed as a correction of Gyre's own fixes may change it
-
 	recording *explanation.Failure // nil until a report needs it
 
-	// These are for a file that holds now.
-	doubt  string // why it is not fixed
-	around int    // runs with neighbouring seeds
-	fails  bool   // one of them has the violation
+	doubt string // why a file that shows no violation is not fixed
 }
 
 // addText appends formatted lines to the explanation.
@@ -125,7 +119,7 @@ func (r *File) JSON(w io.Writer) error {
 
 // Options say what a replay does besides comparing files with their recordings.
 type Options struct {
-	Update bool // rewrite a file whose digest or trace has changed, or whose evidence is now stronger
+	Update bool // rewrite a recording whose run has changed, unless its evidence is now weaker
 	// Known, unless it is empty, names corpora. The files then count as findings, which are new unless one has them.
 	Known  []string
 	Accept string // unless it is empty, the reason with which findings are accepted that have none yet
@@ -250,12 +244,14 @@ func (r *File) problem() *campaign.Problem {
 	}
 	switch r.Status {
 	case Drifted:
-		p.Reason, p.Remedy, p.Detail = "they differ from their recordings", "Review them, and run gyre replay --update.", ""
-	case Lost:
-		p.Reason, p.Remedy, p.Detail = "they no longer violate their properties", drift.FixAdvice, ""
+		p.Outcome, p.Reason, p.Detail = cli.Inconclusive, "they violate their properties in another way", ""
+		p.Remedy = "Review them, and run gyre replay --update, or delete them."
 	case Stale:
 		p.Reason, p.Remedy, p.Detail = "their scenarios are no longer valid", "Correct them, or delete them.", r.Text[0]
 	case Unknown:
+		if r.doubt == judge.NotReproduced {
+			return new(judge.UnreproducedRecording(r.File))
+		}
 		p.Outcome, p.Reason = cli.Inconclusive, "they have reached a limit of the simulator"
 		p.Remedy = "Make these scenarios smaller or shorter."
 	case Faulty:

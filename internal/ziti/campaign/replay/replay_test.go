@@ -10,8 +10,12 @@ import (
 
 	"gyre/internal/cli"
 	"gyre/internal/finding"
+	"gyre/internal/testkit/check"
 	"gyre/internal/ziti/campaign/corpus"
+	"gyre/internal/ziti/testkit/plantest"
+	"gyre/model"
 	"gyre/scenarios/corpusfile"
+	"gyre/scenarios/plan"
 	"gyre/scenarios/play"
 	"gyre/sim"
 )
@@ -23,8 +27,8 @@ func TestExitReportsTheWorstResult(t *testing.T) {
 		want     cli.Outcome
 	}{
 		{[]string{AsRecorded, Updated, Known}, cli.Holds},
-		{[]string{Unknown}, cli.Inconclusive},
-		{[]string{Drifted, Lost, Stale}, cli.Violated},
+		{[]string{Unknown, Drifted}, cli.Inconclusive},
+		{[]string{Stale}, cli.Violated},
 		{[]string{Unreadable, Unwritten}, cli.BadUsage},
 		{[]string{Faulty}, cli.InternalError},
 	} {
@@ -66,10 +70,10 @@ func TestSummaryListsFilesThatNeedAttention(t *testing.T) {
 func TestSummaryExplainsAndCountsFiles(t *testing.T) {
 	var s Summary
 	var out strings.Builder
-	lost := &File{Status: Lost, File: "a.trace", Text: []string{"one", "two"}, Finding: finding.Finding{State: finding.Fixed}}
+	lost := &File{Status: Unknown, File: "a.trace", Text: []string{"one", "two"}}
 	s.Files = []*File{lost, {Status: AsRecorded}, {Status: AsRecorded}}
 	s.Print(&out, false, false)
-	want := "\na.trace: holds now\n  one\n  two\n\n3 files: 2 as recorded, 1 holds now\n"
+	want := "\na.trace: unknown\n  one\n  two\n\n3 files: 2 as recorded, 1 unknown\n"
 	if !strings.HasSuffix(out.String(), want) {
 		t.Errorf("got %q, want it to end in %q", &out, want)
 	}
@@ -132,15 +136,18 @@ func TestStateAndOutcomeOfAFile(t *testing.T) {
 		"no corpus has it":              {nil, nothing, New, finding.New, cli.Violated},
 		"a corpus has it":               {nil, spin, Known, finding.Known, cli.Holds},
 		"accepted":                      {accepted, nothing, Known, finding.Known, cli.Holds},
-		"drifted":                       {drifted, Options{}, Drifted, finding.Known, cli.Violated},
+		"drifted":                       {drifted, Options{}, AsRecorded, finding.Known, cli.Holds},
+		"drifted, and accepted":         {slices.Concat(drifted, accepted), nothing, Known, finding.Known, cli.Holds},
+		"drifted, and a corpus has it":  {drifted, spin, Known, finding.Known, cli.Holds},
+		"another class":                 {otherClass, Options{}, Drifted, finding.Known, cli.Inconclusive},
 		"drifted, and no corpus has it": {drifted, nothing, New, finding.New, cli.Violated},
 		"updated to another class":      {otherClass, Options{Update: true}, Updated, finding.Known, cli.Holds},
 		"another class was accepted":    {append(otherClass, accepted...), nothing, New, finding.New, cli.Violated},
 		"another cause was accepted": {
 			[]string{top, "cause: ziti-1.0.0 B01\naccepted: harmless\n" + top}, nothing, New, finding.New, cli.Violated},
-		"lost":                {lost, nothing, Lost, finding.Fixed, cli.Violated},
-		"lost though known":   {lost, spin, Lost, finding.Fixed, cli.Violated},
-		"the checker lost it": {[]string{"violates   no-spin", "violates   own-delete"}, Options{}, Lost, finding.Stale, cli.Violated},
+		"lost":                {lost, Options{}, Unknown, finding.Stale, cli.Inconclusive},
+		"lost though known":   {lost, spin, Unknown, finding.Stale, cli.Inconclusive},
+		"the checker lost it": {[]string{"violates   no-spin", "violates   own-delete"}, Options{}, Unknown, finding.Stale, cli.Inconclusive},
 		"conflict in the notes": {
 			[]string{top, "<<<<<<< HEAD\naccepted: harmless\n=======\n>>>>>>> other\n" + top}, nothing, Unreadable, "", cli.BadUsage},
 		"conflict in the scenario": {[]string{"settle 15s", "=======\nsettle 15s"}, Options{}, Unreadable, "", cli.BadUsage},
@@ -151,7 +158,7 @@ func TestStateAndOutcomeOfAFile(t *testing.T) {
 		}
 		r := s.Files[0]
 		if r.Status != c.status || r.State != c.state || s.Verdict.Outcome() != c.outcome ||
-			r.State.Occurred() && r.State != "" && r.Cause != spinCause {
+			r.State.Occurred() && r.State != "" && r.Status != Drifted && r.Cause != spinCause {
 			t.Errorf("%s: %s, %s, %s, cause %q: %q", name, r.Status, r.State, s.Verdict.Outcome(), r.Cause, r.Text)
 		}
 		if name == "plain" && r.Reason != corpus.InCorpus {
@@ -162,7 +169,7 @@ func TestStateAndOutcomeOfAFile(t *testing.T) {
 
 func TestFileThatNowViolatesAnotherPropertyIsNotFixed(t *testing.T) {
 	path := changed(t, "violates   no-spin", "violates   own-delete", "digest     ", "digest     0123456789abcdef\n# was ")
-	s, err := All(t.Context(), []string{path}, Options{})
+	s, err := All(t.Context(), []string{path}, Options{Known: []string{t.TempDir()}})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -195,18 +202,53 @@ func TestRunThatWasCutShortIsNotCalledLost(t *testing.T) {
 	}
 }
 
-func TestDigestTellsWhyAViolationWasLost(t *testing.T) {
-	for digest, want := range map[uint64]string{1: "the run is the same", 2: "the run has changed"} {
-		now := &corpusfile.Replayed{Outcome: &play.Outcome{Digest: digest}}
-		if got := explainLostViolation(&corpusfile.Entry{Digest: 1}, now); !strings.HasPrefix(got, want) {
-			t.Errorf("got %q, want %q", got, want)
-		}
-	}
-}
-
 func TestUpdateNamesTheOtherViolationsOfItsRun(t *testing.T) {
 	r := Run(changed(t, "digest     ", "digest     0123456789abcdef\n# was "), Options{Update: true})
 	if text := strings.Join(r.Text, "\n"); r.Status != Updated || !strings.Contains(text, "; not checked: whether") {
 		t.Errorf("%s: %s", r.Status, text)
+	}
+}
+
+// The scenario of this file shows its bug with only some seeds.
+func TestNearbySeedShowsTheBugOfARecording(t *testing.T) {
+	e, err := corpus.Read("../../../../corpus/ziti-1.8.0-converges-dropped-delete.trace")
+	check.Must(t, err)
+	for tries := 0; ; tries++ {
+		e.Plan.Seed++
+		own, err := e.Replay(play.Options{Lean: true})
+		if err != nil || tries == 100 {
+			t.Fatalf("no seed passes: %v", err)
+		}
+		if !own.Violated {
+			break
+		}
+	}
+	e.Seed = e.Plan.Seed.String()
+	path := filepath.Join(t.TempDir(), "a.trace")
+	check.Must(t, os.WriteFile(path, []byte(e.String()), 0o666))
+	r := Run(path, Options{})
+	check.Equal(t, "the recording", r.Status, AsRecorded)
+	check.Equal(t, "the update", Run(path, Options{Update: true}).Status, Updated)
+	updated, err := corpus.Read(path)
+	check.Must(t, err)
+	if updated.Seed != r.Seed || updated.Seed == e.Seed {
+		t.Errorf("seed %s shows the bug, and the file has changed from seed %s to %s", r.Seed, e.Seed, updated.Seed)
+	}
+}
+
+func TestRegressionTestFailsWhileOnlyADistantSeedShowsItsBug(t *testing.T) {
+	e, err := corpus.Read("../../../../corpus/ziti-2.1.0+B20-no-orphan-left-behind.trace")
+	check.Must(t, err)
+	e.Version, e.Algorithm, e.Bugs = corpusfile.TestVersion, "ziti-2.1.0", ""
+	path := filepath.Join(t.TempDir(), "a.trace")
+	check.Must(t, os.WriteFile(path, []byte(e.String()), 0o666))
+	r := Run(path, Options{Run: func(p *plan.Plan, o play.Options) (*play.Outcome, error) {
+		if p.Seed < e.Plan.Seed+40 {
+			return play.Run(p, o)
+		}
+		return plantest.WithHiddenBugs(model.BugsOf(model.B20))(p, o)
+	}})
+	if r.Failure == nil || !r.Finding.Fails {
+		t.Errorf("%s: %q", r.Status, r.Text)
 	}
 }

@@ -16,6 +16,7 @@ import (
 	"gyre/internal/ziti/campaign/corpus"
 	"gyre/internal/ziti/campaign/explanation"
 	"gyre/internal/ziti/campaign/judge"
+	"gyre/model"
 	"gyre/scenarios/corpusfile"
 	"gyre/scenarios/play"
 )
@@ -82,7 +83,7 @@ func (s *subject) Decode(file *finding.Saved) (*File, error) {
 }
 
 // Replay implements campaign.Subject.
-func (s *subject) Replay(_ context.Context, r *File) (result runResult) {
+func (s *subject) Replay(ctx context.Context, r *File) (result runResult) {
 	switch {
 	case r.isTest():
 		return s.tester.Replay(r, r)
@@ -91,31 +92,32 @@ func (s *subject) Replay(_ context.Context, r *File) (result runResult) {
 	}
 	start := time.Now()
 	if r.stale == nil {
-		result = s.compare(r)
+		result = s.compare(ctx, r)
 	} else if r.replayStale(r.stale) {
 		s.addOwn(&result, r, attribution.Violation{Bucket: r.Bucket()})
 	}
-	if r.Status != Lost && r.Status != Unreadable && len(result.Failures) == 0 {
-		result.Doubt = "it has not run to its end"
+	if r.Status != Unreadable && len(result.Failures) == 0 || r.doubt != "" { // A recording is never fixed.
+		result.Doubt = cmp.Or(r.doubt, "it has not run to its end")
 	}
 	// In a comparison with known files, only the state of a finding that has drifted matters.
-	if !r.followsFixes && (r.Status != Drifted || len(s.options.Known) == 0) {
+	if r.Status != Drifted || len(s.options.Known) == 0 {
 		r.Problem = r.problem()
 	}
-	result.Halt = s.options.Stop == campaign.StopAtFailure && r.Problem != nil && r.Problem.Outcome == cli.Violated
+	result.Halt = s.options.Stop == campaign.StopAtFailure && r.Problem != nil && r.Problem.Outcome != cli.BadUsage
 	r.Wall = time.Since(start)
 	return result
 }
 
 // compare runs the scenario of a file, and compares the result with the recorded one.
-func (s *subject) compare(r *File) (result runResult) {
+func (s *subject) compare(ctx context.Context, r *File) (result runResult) {
 	e := r.Entry
-	run, err := e.Replay(play.Options{})
+	run, err := reproduce(ctx, e)
 	if err != nil {
 		r.Status = Unreadable
 		r.addText("%v", err)
 		return runResult{Doubt: "it cannot be run"}
 	}
+	r.Seed = run.Seed.String()
 	r.Digest, r.Events, r.VirtualMS = fmt.Sprintf("%016x", run.Digest), run.Events, run.Virtual.Milliseconds()
 	for _, skipped := range run.NotCarriedOut() {
 		r.addText("not carried out: %s", skipped)
@@ -123,27 +125,33 @@ func (s *subject) compare(r *File) (result runResult) {
 	r.compareWithRecording(e, run)
 	r.Diagram, r.Explanation = explanation.Diagram(run.Outcome, e.Property), explanation.Of(run.Outcome, e.Property)
 	r.changed = run.Digest != e.Digest
-	if r.Status == Drifted && s.options.Update {
+	if s.options.Update && (r.Status == Drifted || r.Status == AsRecorded && r.changed) {
 		r.updateFile(e, run)
 	}
-	r.allowForFixes(run)
-	switch {
-	case run.Violated:
+	if run.Violated {
 		s.addOwn(&result, r, s.attribute(r, run.Outcome))
-	case r.Status == Lost:
-		r.doubt = judge.WhyRecordingNotFixed(e, run.Outcome)
-		result.Doubt = r.doubt
 	}
-	// A file stands for its whole run, with all that this violates. That does not go for a run that has changed. A file
-	// that has only drifted fails a plain replay until someone has reviewed and updated it.
-	switch {
-	case r.changed && (r.Status == Lost || r.Status == Drifted && len(s.options.Known) > 0):
-		s.addOthers(&result, r, run.Outcome, otherViolations(run.Outcome, e.Property))
-	case r.followsFixes && !judge.IsRecorded(run.Algorithm): // Otherwise it has bugs that are meant to do harm.
-		s.addOthers(&result, r, run.Outcome, slices.DeleteFunc(otherViolations(run.Outcome, e.Property),
-			func(v attribution.Violation) bool { return slices.Contains(corpus.Effects(e), v.Property) }))
+	if r.changed && s.looksForOthers(r, run.Algorithm) {
+		isEffect := func(v attribution.Violation) bool {
+			return run.Violated && slices.Contains(append(corpus.Effects(e), judge.WeakerForms(e.Property)...), v.Property)
+		}
+		s.addOthers(&result, r, run.Outcome, slices.DeleteFunc(otherViolations(run.Outcome, e.Property), isEffect))
 	}
 	return result
+}
+
+// looksForOthers reports whether the further violations in a changed run of a recording are failures of their own. A
+// file stands for the whole run that was saved, but has no record of what else that violated. So they count only with
+// Gyre's own fixes or in a comparison with known files, and not beside the recorded violation of an old release.
+func (s *subject) looksForOthers(r *File, a model.Algorithm) bool {
+	isCompared := len(s.options.Known) > 0
+	switch {
+	case r.Status == Faulty || r.Status == Updated:
+		return false
+	case judge.IsRecorded(a):
+		return isCompared && r.Status != AsRecorded
+	}
+	return isCompared || corpus.HasOwnFixes(r.Entry)
 }
 
 // attribute returns the violation of the file's property in a run that has it.
@@ -193,9 +201,6 @@ func (s *subject) addOthers(result *runResult, r *File, o *play.Outcome, violati
 		occurrence.Subject = r.File
 		occurrence.Command = fmt.Sprintf("gyre run %s -a %s --seed %s", cli.Quote(r.File), r.label(), o.Seed)
 		result.Failures = append(result.Failures, &failure{Occurrence: occurrence, Case: r})
-		if match.Cause == r.Cause { // The same bug now breaks another property.
-			r.fails = true
-		}
 		if !slices.ContainsFunc(r.others, func(seen other) bool { return seen.cause == match.Cause }) {
 			r.others = append(r.others, other{v, match.Cause})
 			r.addText("seed %s violates %s (%s)", o.Seed, v.Property, match.Cause)
@@ -203,43 +208,12 @@ func (s *subject) addOthers(result *runResult, r *File, o *play.Outcome, violati
 	}
 }
 
-// Around implements campaign.Subject. It runs a file that holds now with neighbouring seeds.
+// Around implements campaign.Subject. The replay of a recording has tried the nearby seeds already.
 func (s *subject) Around(_ context.Context, r *File) campaign.Round[*File] {
 	if r.isTest() {
 		return s.tester.Around(r, r)
 	}
-	if r.Status != Lost {
-		return campaign.Round[*File]{}
-	}
-	a, _ := r.Entry.SavedFor() // The file has run.
-	cause := File{Cause: r.Cause, Algorithm: r.Algorithm, Property: r.Property, Rung: r.Rung, Class: r.Class}
-	return campaign.Round[*File]{Count: uint64(judge.SeedsAround), Run: func(n uint64) runResult {
-		o, doubt := judge.RunAround(r.Entry, a, n)
-		var own attribution.Violation
-		var others []attribution.Violation
-		if o != nil && r.changed {
-			others = otherViolations(o, r.Property)
-		}
-		if o != nil && slices.Contains(o.Violated(), r.Property) {
-			own = s.attribute(&cause, o)
-		}
-		return runResult{Doubt: doubt, Merge: func(result *runResult) error {
-			if r.fails { // The campaign ignores the runs after that one.
-				return nil
-			}
-			r.around++
-			if r.doubt == "" {
-				r.doubt = doubt
-			}
-			if own.Property != "" {
-				r.fails = true
-				r.addText("it is not fixed: seed %s still violates %s", o.Seed, r.Property)
-				s.addOwn(result, r, own)
-			}
-			s.addOthers(result, r, o, others)
-			return nil
-		}}
-	}}
+	return campaign.Round[*File]{}
 }
 
 // Unfinished implements campaign.Subject.

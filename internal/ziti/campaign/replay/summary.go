@@ -12,7 +12,6 @@ import (
 	"gyre/internal/display"
 	"gyre/internal/finding"
 	"gyre/internal/ziti/campaign/baseline"
-	"gyre/internal/ziti/campaign/drift"
 	"gyre/internal/ziti/campaign/explanation"
 )
 
@@ -28,16 +27,7 @@ type Summary struct {
 func (s *Summary) setState(r *File, compared bool) {
 	r.Finding = s.Verdict.Lookup(r.Cause)
 	r.State, r.Reason = r.Finding.State, r.Finding.Reason
-	if r.State == finding.Stale && r.around > 0 && r.doubt == "" { // The doubt comes from another file.
-		r.State = finding.Fixed
-	}
 	if compared && (r.Status == AsRecorded || r.Status == Drifted) {
-		r.Status = string(r.State)
-	}
-	if r.Status == Lost && !r.fails && r.doubt != "" {
-		r.addText("its finding is stale, not fixed: %s", r.doubt)
-	}
-	if r.followsFixes {
 		r.Status = string(r.State)
 	}
 	for _, other := range r.others {
@@ -165,9 +155,6 @@ func (s *Summary) Print(w io.Writer, color, verbose bool) {
 		for _, line := range lines {
 			fmt.Fprintf(w, "  %s\n", line)
 		}
-		if state := r.Finding.State; r.Status == Lost && !r.fails && r.doubt == "" && state != finding.Fixed {
-			fmt.Fprintf(w, "  its finding is %s, not fixed, because of another file with the same cause\n", state)
-		}
 		fmt.Fprintln(w)
 	}
 	layout := explanation.Options{Width: cli.Width(cli.PageWidth), Color: color, Verbose: verbose}
@@ -190,10 +177,6 @@ func (s *Summary) Print(w io.Writer, color, verbose bool) {
 	}
 	fmt.Fprintf(w, "%s: %s\n", cli.Plural(total, "file"), strings.Join(parts, ", "))
 	s.printFindings(w, verbose)
-	isCured := func(r *File) bool { return r.Status == Lost && r.State == finding.Fixed }
-	if slices.ContainsFunc(s.Files, isCured) {
-		fmt.Fprint(w, "\n", cli.Hang("A recorded bug is gone. "+drift.FixAdvice, cli.Width(cli.PageWidth), 0))
-	}
 	if problems := campaign.Summary(s.WithoutVerdict(), cli.Width(cli.PageWidth)); problems != "" {
 		fmt.Fprintf(w, "\n%s", problems)
 	}

@@ -213,7 +213,7 @@ func (t Tester[C]) Around(r *File, c C) campaign.Round[C] {
 	if r.Entry.Limits != "" || r.Status != Fixed || r.Failure != nil {
 		return campaign.Round[C]{}
 	}
-	return campaign.Round[C]{Count: uint64(judge.Variants), Run: func(n uint64) campaign.Result[C] {
+	return campaign.Round[C]{Count: judge.Variants, Run: func(n uint64) campaign.Result[C] {
 		e, err := t.runTest(r, judge.Variant(r.Entry.Plan, n))
 		return campaign.Result[C]{Err: err, Merge: func(result *campaign.Result[C]) error {
 			if r.Failure == nil {

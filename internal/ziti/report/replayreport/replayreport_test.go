@@ -16,7 +16,7 @@ import (
 
 func TestCaseFollowsTheComparisonWithTheRecording(t *testing.T) {
 	for status, want := range map[string]ci.Status{
-		replay.AsRecorded: ci.Recorded, replay.Updated: ci.Recorded, replay.Drifted: ci.Changed, replay.Lost: ci.Changed, replay.Stale: ci.Changed,
+		replay.AsRecorded: ci.Recorded, replay.Updated: ci.Recorded, replay.Drifted: ci.Changed, replay.Stale: ci.Changed,
 		replay.Faulty: ci.Bad, replay.Unreadable: ci.Bad, replay.Unwritten: ci.Bad, replay.Unknown: ci.Bad,
 	} {
 		r := replay.File{Status: status, Property: "no-spin", Seed: "7", Text: []string{"one", "two"}}
@@ -45,7 +45,7 @@ func TestFindingThatNoFileStandsForGetsOneCase(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	s, err := replay.All(t.Context(), paths, replay.Options{})
+	s, err := replay.All(t.Context(), paths, replay.Options{Known: []string{t.TempDir()}})
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -178,8 +178,8 @@ func (r *lineReader) number(s string, base int) uint64 {
 // excerpt returns as much of a damaged line as an error quotes.
 func excerpt(s string) string { return cli.Truncate(s, 40, "") }
 
-// parsePlan returns the certificate's scenario and the options to replay it with.
-func (c *Certificate) parsePlan() (*plan.Plan, play.Options, error) {
+// Scenario returns the certificate's scenario and the options to replay it with.
+func (c *Certificate) Scenario() (*plan.Plan, play.Options, error) {
 	plan, err := plan.Parse(c.Name, c.Plan)
 	if err != nil {
 		return nil, play.Options{}, fmt.Errorf("the scenario in the certificate: %w", err)

@@ -19,6 +19,10 @@ const furtherPeriods = 3
 // ErrLimit means that the run hit a limit before the certificate could be verified.
 var ErrLimit = errors.New("the run hit a limit before the last period was over")
 
+// ErrOtherRun means that the run does not reach the state in which the certified loop begins, as after a change of the
+// model. That says nothing about whether the scenario spins.
+var ErrOtherRun = errors.New("the run is not the certified one")
+
 // Make fills in the Actions of an otherwise complete certificate by replaying one period. It does not verify the
 // certificate.
 func Make(c *Certificate) error {
@@ -63,11 +67,12 @@ func Verify(c *Certificate) (Result, error) {
 // a terminator, since an idle system is periodic too.
 func (c *Certificate) check(recording *recorder) (Result, error) {
 	if recording.start.at != c.At {
-		return Result{}, fmt.Errorf("event %d is at %v, not at %v", c.Event, display.Time(recording.start.at),
-			display.Time(c.At))
+		return Result{}, fmt.Errorf("%w: event %d is at %v, not at %v", ErrOtherRun, c.Event,
+			display.Time(recording.start.at), display.Time(c.At))
 	}
 	if recording.start.state != c.State {
-		return Result{}, fmt.Errorf("the state after event %d is %016x, not %016x", c.Event, recording.start.state, c.State)
+		return Result{}, fmt.Errorf("%w: the state after event %d is %016x, not %016x", ErrOtherRun, c.Event,
+			recording.start.state, c.State)
 	}
 	r := Result{Periods: len(recording.periods) - 1} // Only the repetitions of the first period count.
 	before := recording.start
@@ -155,7 +160,7 @@ type recorder struct {
 // replay reruns the scenario of a certificate, which claims that the run enters an endless loop. It records the
 // given number of periods (iterations of the loop), so that the claim can be checked.
 func (c *Certificate) replay(periods int) (*recorder, error) {
-	plan, options, err := c.parsePlan()
+	plan, options, err := c.Scenario()
 	if err != nil {
 		return nil, err
 	}
@@ -176,7 +181,8 @@ func (c *Certificate) replay(periods int) (*recorder, error) {
 		return nil, &FaultError{o.Events, o.Fault.Text}
 	}
 	if !recording.started {
-		return nil, fmt.Errorf("the run ended after %s, before event %d", cli.Plural(int(o.Events), "event"), c.Event)
+		return nil, fmt.Errorf("%w: it ended after %s, before event %d", ErrOtherRun,
+			cli.Plural(int(o.Events), "event"), c.Event)
 	}
 	return recording, nil
 }

@@ -46,9 +46,8 @@ type Config struct {
 	GiveUp     func(*Result) bool // reports whether to give up; nil never does
 	NewWatcher func() Watcher     // returns one for each run; may be nil
 
-	// hash only the canonical state of a node, not its memory
-	canonOnly bool
-	noCrashes bool // inject no crashes
+	hashesDepth bool // take all states at one depth for equal, which a test must notice
+	noCrashes   bool // inject no crashes
 }
 
 // A Watcher observes one run and is notified whenever the run reaches a new state.

@@ -57,16 +57,13 @@ func TestEqualStatesHaveEqualFutures(t *testing.T) {
 	}
 }
 
-// TestCanonicalStateAloneDiverges: the comparison notices states that only seem equal. A router that starts
-// subscribes twice, and the canonical state of the controller does not say which request it has handled last. Up to
-// revision 6 of the model, that can be the older one.
-func TestCanonicalStateAloneDiverges(t *testing.T) {
+func TestStatesThatOnlySeemEqualDiverge(t *testing.T) {
 	c := config(t, "ziti-1.4.0", "service web on rtr1\n20s restart rtr1\n25s host db on rtr1\n", 30)
 	c.noCrashes = true
 	if searched(t, c).Diverged {
 		t.Error("equal memory went on differently")
 	}
-	c.canonOnly = true
+	c.hashesDepth = true
 	if r := searched(t, c); !r.Diverged || !strings.HasPrefix(r.String(), "unknown") {
 		t.Error(r)
 	}

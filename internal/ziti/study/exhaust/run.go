@@ -116,12 +116,12 @@ func (r *run) visitState(p steering.Point) bool {
 }
 
 // stateHash returns the hash of the system's state at p: the sum of the simulator's own hash, that of the history so
-// far and, unless r.canonOnly is set, that of each process's memory.
+// far and that of each process's memory.
 func (r *run) stateHash(p steering.Point) uint64 {
-	hash := p.State() + r.historyHash
-	if r.canonOnly {
-		return hash
+	if r.hashesDepth {
+		return uint64(p.Number)
 	}
+	hash := p.State() + r.historyHash
 	for i := range r.processes {
 		proc := &r.processes[i]
 		if proc.node == nil {
