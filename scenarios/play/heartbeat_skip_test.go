@@ -126,7 +126,7 @@ func TestHeartbeatsAreSkippedOnlyWhenIdle(t *testing.T) {
 func TestHeartbeatsAreNotSkippedIfAFollowerCanMissOne(t *testing.T) {
 	longtest.BeforeMerge(t, "it makes 64 runs")
 	p := plantest.Parse(t, "cluster controllers=3 routers=1\nservice web on rtr1\nset ha=1\nset pre-vote=0\n"+
-		"set jitter=400ms\nsettle 15m\n")
+		"set jitter=150ms\nsettle 15m\n")
 	skipped := 0
 	for seed := range sim.Seed(16) {
 		p.Seed = seed

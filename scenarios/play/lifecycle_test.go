@@ -160,17 +160,17 @@ func TestEverySpinIsAnIllegalLifeCycle(t *testing.T) {
 func TestReplayedChangesExplainDeletes(t *testing.T) {
 	p := plantest.Parse(t, "cluster controllers=2 routers=1\nservice web on rtr1\nset send-queue=1\n"+
 		"link ctl2<->routers latency=100ms\n0s toggle web on rtr1 every=5s until=5s\n0s toggle web on rtr1 every=1s until=0s\n"+
-		"100ms pause rtr1\n"+strings.Repeat("100ms toggle web on rtr1 every=1s until=100ms\n", 3)+"30s100ms settle 1s\n")
+		"100ms pause rtr1\n"+strings.Repeat("100ms toggle web on rtr1 every=1s until=100ms\n", 3)+"30s100ms settle 10s\n")
 	most := uint64(0)
 	for range 20 {
 		p.Seed++
-		o := plantest.Play(t, p, "ziti-2.1.0", quickly)
+		o := plantest.Play(t, p, "ziti-1.8.0", quickly)
 		most = max(most, o.Report.Deletes)
 		if o.Breaks(play.Linearizable) {
 			t.Errorf("seed %s: %s", p.Seed, o.Why(play.Linearizable))
 		}
 	}
-	if most < 2 {
+	if most < 3 {
 		t.Errorf("no run has more than %d deletes", most)
 	}
 }

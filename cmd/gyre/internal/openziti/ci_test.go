@@ -130,10 +130,10 @@ func TestReplayCI(t *testing.T) {
 		t.Fatal(code, stderr)
 	}
 	totals, levels, summary := files.read(t)
-	if totals.Passed != 1 || totals.Failed != 1 || totals.Error != 1 || levels["corpus"] != "error" || levels["no-spin"] != "note" {
+	if totals.Passed != 1 || totals.Failed != 0 || totals.Error != 2 || levels["no-verdict"] != "error" || levels["no-spin"] != "note" {
 		t.Errorf("%+v, %v", totals, levels)
 	}
-	if !strings.Contains(summary, "1 not as recorded, 1 without a verdict, 1 as recorded") {
+	if !strings.Contains(summary, "2 without a verdict, 1 as recorded") {
 		t.Error(summary)
 	}
 	fine, other := filepath.Join(dir, "fine.trace"), filepath.Join(corpusDir, "ziti-1.0.0-no-spin-for-ever.trace")

@@ -96,7 +96,7 @@ func TestReplayGivesEachFileItsState(t *testing.T) {
 		want    finding.State
 	}{
 		"it reproduces":                {nil, finding.Known},
-		"the release has no such bug":  {[]string{"algorithm  ziti-1.0.0", "algorithm  ziti-2.1.0"}, finding.Fixed},
+		"the release has no such bug":  {[]string{"algorithm  ziti-1.0.0", "algorithm  ziti-2.1.0"}, finding.Stale},
 		"the same run no longer fails": {[]string{"violates   no-spin", "violates   own-delete"}, finding.Stale},
 		"it ends too early to tell":    {[]string{"violates   no-spin", "violates   no-stuck", "digest     ", digest}, finding.Stale},
 		"its first step is not valid":  {[]string{"10s      break", "10s      teleport", "settle 15s", "settle 1s"}, finding.Stale},

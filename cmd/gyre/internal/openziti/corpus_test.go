@@ -171,7 +171,7 @@ func TestReplayReportsEachResult(t *testing.T) {
 		{"another property", change(t, dir, "blind.trace", "violates   no-spin", "violates   own-delete"),
 			[]string{"1 unknown", "Findings: 1 stale"}, command.ExitInconclusive},
 		{"stale", change(t, dir, "stale.trace", "settle", "31s      teleport rtr1\nsettle"), []string{"stale",
-			"stale.trace:22: teleport: unknown directive", "1 of 2 directives still apply, those before it",
+			"stale.trace:21: teleport: unknown directive", "1 of 2 directives still apply, those before it",
 			"they violate no-spin anyway (relapse): web on rtr1"}, command.ExitViolated},
 		{"newer", change(t, dir, "newer.trace", "corpus 1", "corpus 3"), []string{"not readable",
 			"newer.trace:1: it has format 3, which is newer than this gyre, which reads up to 2: use a newer gyre"}, command.ExitBadUsage},
@@ -248,7 +248,7 @@ func TestCorpusBadInput(t *testing.T) {
 		{"corpus merge --into " + taken + " " + fine, "corpus " + taken + ": cannot create the directory: not a directory"},
 		{"shrink", "gyre shrink needs a saved failure or a scenario: a file, - for standard input, or a name from: " +
 			"gyre list scenarios"},
-		{"shrink " + half, half + ":63: it is cut short: the last line must be -- end -- (delete it, or restore it from where " +
+		{"shrink " + half, half + ":62: it is cut short: the last line must be -- end -- (delete it, or restore it from where " +
 			"it came)"},
 		{"shrink spin-high-latency -a ziti-2.1.0", "spin-high-latency does not violate anything in ziti-2.1.0: there is nothing to shrink"},
 		{"shrink policy-by-policy -p no-orphan", "policy-by-policy does not violate no-orphan in any release: there is nothing to shrink"},
@@ -342,7 +342,7 @@ func TestMergeAndMinimise(t *testing.T) {
 		both.Go(func() {
 			cmd := exec.Command(cmdtest.Binary, "corpus", "merge", "--into", into, a, b)
 			if out, _ := cmd.CombinedOutput(); cmd.ProcessState.ExitCode() != command.ExitBadUsage || // because of the half-written file
-				!strings.Contains(string(out), "half.trace:63: it is cut short") {
+				!strings.Contains(string(out), "half.trace:62: it is cut short") {
 				t.Errorf("exit code %d\n%s", cmd.ProcessState.ExitCode(), out)
 			}
 		})

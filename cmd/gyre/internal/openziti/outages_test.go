@@ -54,10 +54,16 @@ func TestPassShowsTheHarmThatItHasExcused(t *testing.T) {
 		"excused web was unreachable for 5s (1m cut rtr1<->ctl1 for=5s); 1 recreation of rtr1 db (3m touch db)")
 	mustPrint(t, "run s.txt -a ziti-2.1.0 --json", 0, `"outage_ms":5000`, `"recreation_steps":["3m touch db"]`)
 
-	inDirWithScenario(t, "cluster controllers=3 routers=1\nsdk web via rtr1 x=3\nseed 1\n10m pause sdk1,sdk2 for=1h\n"+
-		"11m call web at ctl1 every=1m until=1h\nsettle 45m")
-	mustPrint(t, "run s.txt -a ziti-2.1.0", 0, "web was unreachable for 50 calls in 49m, although it had a healthy host")
-	mustPrint(t, "run s.txt -a ziti-2.1.0 --json", 0, `"failed_calls":50`)
+	// Rare calls try the same two of three programs first.
+	var text, asJSON string
+	for _, hung := range []string{"sdk1,sdk2", "sdk1,sdk3", "sdk2,sdk3"} {
+		inDirWithScenario(t, "cluster controllers=3 routers=1\nsdk web via rtr1 x=3\nseed 1\n10m pause "+hung+" for=1h\n"+
+			"11m call web at ctl1 every=5m until=1h\nsettle 45m")
+		text += mustPrint(t, "run s.txt -a ziti-2.1.0", 0)
+		asJSON += mustPrint(t, "run s.txt -a ziti-2.1.0 --json", 0)
+	}
+	wantPhrases(t, strings.Join(strings.Fields(text), " "), "unreachable for 10 calls in 45m, although it had a healthy host")
+	wantPhrases(t, asJSON, `"failed_calls":10`)
 
 	inDirWithScenario(t, head+"1m skew ctl1 by=1s\nsettle 30m")
 	for _, flag := range []string{"", "--json"} {

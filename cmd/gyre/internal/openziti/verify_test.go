@@ -50,7 +50,7 @@ func TestVerifyAcceptsOnlyUntamperedCertificates(t *testing.T) {
 		t.Fatal(err)
 	}
 	old := regexp.MustCompile(`\nstate \w+`).ReplaceAllString(string(text), "\nstate 1")
-	if err := os.WriteFile(path, []byte(strings.Replace(old, "\ncluster ", "\nmodel 3\ncluster ", 1)), 0o644); err != nil {
+	if err := os.WriteFile(path, []byte(old), 0o644); err != nil {
 		t.Fatal(err)
 	}
 	expectOutput(t, []string{"verify", path}, command.ExitOK, "the spin is proven again", "600 creates and 600 deletes")

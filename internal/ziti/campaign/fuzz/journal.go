@@ -154,6 +154,7 @@ func (h header) equivalent(other header) bool {
 	if h.Text == "" || other.Text == "" {
 		h.Text, other.Text = "", ""
 	}
+	h.Text, other.Text = canonical(h.Text), canonical(other.Text)
 	h.Flags, h.Build, h.Had = nil, "", nil
 	other.Flags, other.Build, other.Had = nil, "", nil
 	// Algorithms and Set say what the versions stand for, and older journals have only those.
@@ -163,6 +164,14 @@ func (h header) equivalent(other header) bool {
 	a, errA := json.Marshal(h)
 	b, errB := json.Marshal(other)
 	return errA == nil && errB == nil && bytes.Equal(a, b)
+}
+
+// canonical returns a scenario as this release prints it. Earlier ones have printed lines that have no effect now.
+func canonical(scenario string) string {
+	if p, err := plan.Parse("journal", scenario); err == nil {
+		return p.String()
+	}
+	return scenario
 }
 
 // ownBuild identifies the running executable by its size and checksum. It is empty if that cannot be read. The commit

@@ -19,6 +19,7 @@ import (
 	"gyre/internal/ziti/campaign/judge"
 	"gyre/internal/ziti/campaign/replay"
 	"gyre/internal/zitibase/survey"
+	"gyre/scenarios/play"
 	"gyre/sim"
 )
 
@@ -158,7 +159,8 @@ func (s *subject) addFiles(known []corpus.File) {
 		switch _, runs := s.config.algorithm(f.Entry.Algorithm); {
 		case (runs || runsSuccessor) && f.Entry.IsTest():
 			source.Package, s.result.Tests = testFiles, append(s.result.Tests, replay.NewFile(f.Path, f.Entry))
-		case runs && s.index.Add(f):
+		// A recording that shows nothing excuses nothing, but its replay must still say that it has no verdict.
+		case runs && (s.index.Add(f) || !excused[corpus.Cause(f.Entry)] && isUnreproduced(f)):
 			if !excused[corpus.Cause(f.Entry)] {
 				source.Known = ""
 				if s.config.runsVersionOf(f.Entry) {
@@ -174,6 +176,10 @@ func (s *subject) addFiles(known []corpus.File) {
 	for _, f := range s.earlier.findings {
 		s.campaign.Files = append(s.campaign.Files, finding.Source{Path: f.File, Unreported: true})
 	}
+}
+
+func isUnreproduced(f corpus.File) bool {
+	return judge.Reproduce(context.Background(), f.Entry, play.Run) == nil
 }
 
 // saved notes a new file in its case and in the journal.
