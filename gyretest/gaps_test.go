@@ -47,3 +47,20 @@ func TestWaiverOfACheckCoversItsLongHistory(t *testing.T) {
 	s.Checks = append(s.Checks, checker.Check{Name: "another", Func: passes})
 	run(t, s).expect(true, "too long for a check")
 }
+
+func TestWaiverOfADoubtOutlivesItsWording(t *testing.T) {
+	t.Chdir(t.TempDir())
+	check.Must(t, os.MkdirAll("testdata/simtest/TestX", 0o777))
+	of := func(version string) gyretest.Scenario {
+		const text = "cluster controllers=1 routers=1\nservice web on rtr1\nsettle 45m"
+		return gyretest.Scenario{Text: text, Version: version, Seeds: 1}
+	}
+	run(t, of("9.9.9")).expect(true, "scenario doubt-unknown@v9.9.9: REASON")
+	// 35a06d94 has advised the second, and 40176e63 the third.
+	for _, kind := range []string{"doubt-unknown@v9.9.9", "doubt-704f7b89", "doubt-639b1ac1"} {
+		waivers := "gyre.waivers/1\nscenario " + kind + ": not released yet\n"
+		check.Must(t, os.WriteFile("testdata/simtest/TestX/gyre.waivers", []byte(waivers), 0o666))
+		run(t, of("9.9.9")).expect(false)
+		run(t, of("9.9.8")).expect(true, "v9.9.8")
+	}
+}

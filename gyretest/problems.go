@@ -3,13 +3,13 @@ package gyretest
 import (
 	"fmt"
 	"slices"
+	"strings"
 	"time"
 
 	"gyre/checker/verdict"
 	"gyre/internal/campaign"
 	"gyre/internal/cli"
 	"gyre/internal/explain"
-	"gyre/internal/finding"
 	"gyre/internal/ziti/campaign/judge"
 	"gyre/sim"
 )
@@ -128,14 +128,14 @@ func (s *subject) nameRun(name string, out *review) string {
 
 // doubted returns the problem for a reason to distrust a pass.
 func (s *subject) doubted(name string, out *review, open judge.Open) campaign.Problem {
-	kind := "doubt-" + finding.ID(open.Why)[:8]
+	kind, released := open.Topic.WaiverKind(), open.Topic.ReleasedWaiverKinds()
 	if open.IsExperiment {
-		kind = "experiment"
+		kind, released = "experiment", nil
 	}
 	return campaign.Problem{
 		Outcome: cli.Inconclusive, Name: name, Detail: s.nameRun(name, out) + ": " + open.Why,
 		Reason: "their runs do not show that OpenZiti passes", Waiver: s.test.Waiver(name, kind),
-		Remedy: "Change the scenario or the version, or waive them.",
+		Remedy: "Change the scenario or the version, or waive them.", FormerKinds: strings.Join(released, " "),
 	}
 }
 

@@ -28,6 +28,8 @@ type Problem struct {
 	// Outranks makes a problem of bad input take precedence over findings, as a package that does not build does.
 	Outranks bool   `json:"-"`
 	Waiver   Waiver `json:"-"` // zero if the problem cannot be waived
+	// FormerKinds has the kinds that earlier releases have advised in place of that of Waiver, separated by spaces.
+	FormerKinds string `json:"-"`
 	// Fails names the checks that fail for this reason, one on each line. A waiver covers those that it lists.
 	Fails string `json:"-"`
 	// Messages has a line for each of Fails, with what that check has said.

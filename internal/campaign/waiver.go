@@ -41,7 +41,7 @@ type Waiver struct {
 // IsGranted reports whether the file has the waiver.
 func (w Waiver) IsGranted() bool {
 	f, err := readWaivers(w.File)
-	return err == nil && f.reasons[w] != ""
+	return err == nil && f.reasonFor(w, "") != ""
 }
 
 // quoteName returns a name as a file of waivers has it.
@@ -65,6 +65,16 @@ type waiverFile struct {
 	path, text string
 	reasons    map[Waiver]string
 	fails      map[string][]string // the checks that may fail, by the name of the test
+}
+
+// reasonFor returns the reason that the file gives for a waiver, or for one of a former kind. It may have none.
+func (f *waiverFile) reasonFor(w Waiver, formerKinds string) string {
+	for _, kind := range append([]string{w.Kind}, strings.Fields(formerKinds)...) {
+		if reason := f.reasons[Waiver{w.File, w.Name, kind}]; reason != "" {
+			return reason
+		}
+	}
+	return ""
 }
 
 // applyWaivers marks the problems that are waived. With Accept, it first writes a waiver for each that can have one.
@@ -109,7 +119,7 @@ func (f *waiverFile) advise(p *Problem) {
 
 // missingLines returns the lines that the file lacks to waive p.
 func (f *waiverFile) missingLines(p *Problem, reason string) (lines []string) {
-	if w := p.Waiver; f.reasons[w] == "" {
+	if w := p.Waiver; f.reasonFor(p.Waiver, p.FormerKinds) == "" {
 		lines = append(lines, quoteName(w.Name)+" "+w.Kind+": "+strings.Join(strings.Fields(reason), " "))
 	}
 	for _, check := range f.unlisted(p) {
@@ -136,7 +146,7 @@ func asListed(check string) string {
 
 // apply marks p as waived if the file covers it, or else says why its waiver does not hold.
 func (f *waiverFile) apply(p *Problem) {
-	reason, unlisted := f.reasons[p.Waiver], f.unlisted(p)
+	reason, unlisted := f.reasonFor(p.Waiver, p.FormerKinds), f.unlisted(p)
 	if reason != "" && len(f.fails[p.Waiver.Name]) > 0 && len(unlisted) > 0 {
 		p.Detail = strings.TrimPrefix(p.Detail+"; its waiver does not cover the "+cli.Few(unlisted), "; ")
 		i := slices.IndexFunc(strings.Split(p.Fails, "\n"), func(check string) bool { return asListed(check) == unlisted[0] })

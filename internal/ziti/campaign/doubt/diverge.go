@@ -13,35 +13,35 @@ import (
 // fault that only can occur changes nothing: the run without it is possible, too.
 func (s *situation) afterFaults() (doubts []Doubt) {
 	history := sync.OnceValue(func() *history { return historyOf(s.outcome, s.tested) })
-	add := func(p *process, since sim.Time, why string) {
+	add := func(p *process, since sim.Time, t Topic, why string) {
 		doubts = append(doubts, causing(violatedWhere(s.outcome, func(v *verdict.Verdict) bool {
 			return Status(v, doubts) == verdict.Violated && history().mayAffect(p, since, v)
-		}), why)...)
+		}), t, why)...)
 	}
 	for _, f := range faults {
 		if !f.certain || !f.concerns(s.plan) || !s.has(f.id) {
 			continue
 		}
 		// If all that the fault does is to restart routers, a rerun can do the same.
-		withRestarts, difference := s.plan.Clone(), ""
+		withRestarts, topic, difference := s.plan.Clone(), Topic{}, ""
 		for p, why := range f.occurrences(history()) {
 			if f.lastExit == nil || f.lastExit(p) == sim.Never {
-				add(p, p.started, why)
+				add(p, p.started, f.topicIn(p), why)
 				continue
 			}
 			restart := plan.Directive{At: f.lastExit(p), Verb: "restart", Nodes: []string{s.outcome.Names.Nodes[p.node]}}
-			withRestarts.Steps, difference = append(withRestarts.Steps, restart), why
+			withRestarts.Steps, topic, difference = append(withRestarts.Steps, restart), f.topicIn(p), why
 		}
 		if difference != "" {
 			withRestarts.Sort()
-			doubts = append(doubts, s.unless(withPlan(withRestarts), difference)...)
+			doubts = append(doubts, s.unless(withPlan(withRestarts), topic, difference)...)
 		}
 	}
 	if mixesVersions(s.plan) {
 		for _, r := range history().routers {
 			if since := withoutDataModel(r); since != sim.Never {
-				add(r, since, "a newer controller may send its data model to a router of "+r.version+
-					", and in the model it sends none")
+				add(r, since, Topic{Kind: "pushed-data-model", Version: r.version},
+					"a newer controller may send its data model to a router of "+r.version+", and in the model it sends none")
 			}
 		}
 	}

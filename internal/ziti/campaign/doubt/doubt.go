@@ -19,6 +19,7 @@ import (
 // Doubt is a reason why a run proves less than it seems to: it involves a version that Gyre does not know,
 // or a bug that was not simulated.
 type Doubt struct {
+	Topic  Topic
 	RunAs  string   // what was run instead: as OpenZiti v2.0.9
 	Why    string   // v2.0.10 is newer than what Gyre knows, of 21 December 2026
 	Breaks []string // the properties that may fail although they hold in the run; none: all
@@ -103,11 +104,11 @@ func UnknownVersions(p *plan.Plan, tested string) []Doubt {
 	add := func(program, label, name, version string) {
 		switch nearest, status := facts.Known(program, version); status {
 		case facts.Newer:
-			list = append(list, Doubt{RunAs: "as " + label + " " + nearest,
+			list = append(list, Doubt{Topic: unknown(name), RunAs: "as " + label + " " + nearest,
 				Why: fmt.Sprintf("%s is newer than what Gyre knows, of %s", name, facts.Read(program).Day) +
 					prereleaseHint(name, tested)})
 		case facts.Missing:
-			list = append(list, Doubt{RunAs: strings.TrimSpace("as " + label + " " + nearest),
+			list = append(list, Doubt{Topic: unknown(name), RunAs: strings.TrimSpace("as " + label + " " + nearest),
 				Why: name + " is no release that Gyre knows"})
 		case facts.Released: // The model represents this version.
 		}
@@ -115,14 +116,15 @@ func UnknownVersions(p *plan.Plan, tested string) []Doubt {
 	oldest := facts.Releases()[0].First
 	for _, version := range VersionsIn(p, tested) {
 		if facts.Older(version, oldest) {
-			list = append(list, Doubt{RunAs: "in the model of " + oldest, Why: version + " is older, and hosts in another way"})
+			list = append(list, Doubt{Topic: unknown(version), RunAs: "in the model of " + oldest,
+				Why: version + " is older, and hosts in another way"})
 			continue
 		}
 		add("ziti", "OpenZiti", version, version)
 	}
 	for _, c := range ClientsIn(p) {
 		if oldest := facts.OldestRead(c.Program); facts.Older(c.Version, oldest) {
-			list = append(list, Doubt{RunAs: "with the rules of later versions", Why: fmt.Sprintf(
+			list = append(list, Doubt{Topic: unknown(c.Name), RunAs: "with the rules of later versions", Why: fmt.Sprintf(
 				"%s is older than %s, the oldest whose way of hosting was read", c.Name, oldest)})
 			continue
 		}

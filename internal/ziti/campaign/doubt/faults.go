@@ -22,6 +22,8 @@ type fault struct {
 	certain  bool                    // it occurs whenever its condition is met, and not only by chance
 	// lastExit is set if a router with the fault exits, and works once it is restarted at the time returned or later.
 	lastExit func(r *process) sim.Time
+	// variant is set if a process can meet the fault in several ways, each of which needs a waiver of its own.
+	variant func(p *process) string
 
 	// One of these is set. It is asked about each process that has the fact, and says what the real one does, or "".
 	inRouter, inController func(h *history, p *process) string
@@ -69,8 +71,9 @@ var faults = []fault{{
 	},
 }, {
 	id: "ziti-2238", concerns: hasTimeline, certain: true,
+	variant: func(r *process) string { return r.noLogin.id },
 	inRouter: func(_ *history, r *process) string {
-		return when(r.noLogin != "", "exits at its start if its old tunneler gets no login, and here "+r.noLogin)
+		return when(r.noLogin != refusal{}, "exits at its start if its old tunneler gets no login, and here "+r.noLogin.why)
 	},
 }, {
 	id: "startup-timeout", concerns: hasTimeline, certain: true,
@@ -132,8 +135,8 @@ func Faults(o *play.Outcome, tested string) (doubts []Doubt) {
 		if h == nil {
 			h = historyOf(o, tested)
 		}
-		for _, why := range f.occurrences(h) {
-			doubts = append(doubts, Doubt{RunAs: "in the model", Why: why})
+		for p, why := range f.occurrences(h) {
+			doubts = append(doubts, Doubt{Topic: f.topicIn(p), RunAs: "in the model", Why: why})
 			break
 		}
 	}
@@ -160,6 +163,15 @@ func (f *fault) occurrences(h *history) iter.Seq2[*process, string] {
 			}
 		}
 	}
+}
+
+// topicIn returns the topic of the doubt about a process that meets the fault.
+func (f *fault) topicIn(p *process) Topic {
+	t := Topic{Kind: f.id, Version: p.version}
+	if f.variant != nil {
+		t.Kind += "-" + f.variant(p)
+	}
+	return t
 }
 
 // describe makes a sentence of what a process with the fault does.

@@ -14,6 +14,7 @@ import (
 // A gap is something that real clusters do and the model does not. A run of a real version that touches a gap cannot
 // show that all is well. violations.go has the gaps that can also make a run fail.
 type gap struct {
+	id      string   // see Topic.Kind
 	reports []string // the rows of scenarios/reports.table that it covers, by their first issue
 	why     string   // follows "But"
 	breaks  []string // the properties that it can change; none: all
@@ -37,29 +38,34 @@ var timedProperties = []string{"converges", "no-missing", "no-orphan", "no-dupli
 // gaps lists what the model lacks and a scenario can ask for. The test of this file has the reports that no scenario
 // can touch, each with the reason.
 var gaps = []gap{{
-	why: legacyInCluster, touches: (*situation).hasLegacyInCluster,
+	id: legacySessions, why: legacyInCluster, touches: (*situation).hasLegacyInCluster,
 }, {
+	id:      "expired-login",
 	reports: []string{"ziti-sdk-c#965"},
 	why: "a program's login expires and is not renewed. Its SDK may then close the connection, which the model keeps " +
 		"open unless the router checks when logins expire",
 	breaks: hostingProperties, touches: (*situation).keepsExpiredLogin,
 }, {
+	id:      "ziti-3769",
 	reports: []string{"ziti#3769"},
 	why:     "routers that were up for 18 hours did not find a restarted controller (ziti#3769), and the cause is unknown",
 	breaks:  hostingProperties,
 	touches: func(s *situation) bool { return s.restartsController(18 * sim.Hour) },
 }, {
+	id:      "restore",
 	reports: []string{"ziti#2707", "ziti#2891"},
 	why: "this version has no command that restores a database, and its routers do not notice a restore (ziti#2408, " +
 		"ziti#2707). The model restores as later versions do",
 	breaks:  []string{"converges", "no-missing", "no-orphan", "reachable"},
 	touches: (*situation).restoresAsLaterVersions,
 }, {
+	id:      "ziti-3908",
 	reports: []string{"ziti#3908"},
 	why:     "ziti#3908 is about posture checks, which the model does not have",
 	breaks:  []string{"converges", "no-orphan"},
 	touches: func(s *situation) bool { return s.plan.Name == "ziti-3908" },
 }, {
+	id:      "sdk-golang-871",
 	reports: []string{"sdk-golang#871"},
 	why: "this version of sdk-golang does not always keep to its number of terminators (sdk-golang#871), and the cause " +
 		"is unknown",
@@ -71,6 +77,7 @@ var gaps = []gap{{
 		})
 	},
 }, {
+	id:      "ziti-sdk-c-861",
 	reports: []string{"ziti-sdk-c#861"},
 	why:     "terminators stayed away after all controllers were restarted (ziti-sdk-c#861), and the cause is unknown",
 	breaks:  hostingProperties,
@@ -79,6 +86,7 @@ var gaps = []gap{{
 		return s.hasCClient(drops) && s.plan.Controllers > 1 && s.restartsController(0)
 	},
 }, {
+	id:      "ziti-sdk-c-235",
 	reports: []string{"ziti-sdk-c#235"},
 	why: "old C programs needed a restart after an outage (ziti-sdk-c#572, ziti-tunnel-sdk-c#551), and the cause is " +
 		"unknown",
@@ -90,6 +98,7 @@ var gaps = []gap{{
 		return s.hasCClient(isOld) && slices.ContainsFunc(s.plan.Steps, isOutage)
 	},
 }, {
+	id:      "forum-5711",
 	reports: []string{"[forum 5711](https://openziti.discourse.group/t/5711)"},
 	why: "routers of this version deleted the terminators of C programs after twelve minutes " +
 		"(openziti.discourse.group/t/5711). The cause is unknown: the C SDK does not have the fault of ziti#4011",
@@ -98,24 +107,29 @@ var gaps = []gap{{
 		return s.has("B38") && s.hasCClient(func(model.Client) bool { return true }) && s.outcome.Virtual > 12*sim.Minute
 	},
 }, {
+	id:     "first-second",
 	why:    "a real router hosts nothing in its first second, and with that second (set start-look=1s) the run fails",
 	breaks: timedProperties,
 	touches: func(s *situation) bool {
 		return s.startsSomeRouter() && s.failsSupposing(play.Supposed{SlowStart: true})
 	},
 }, {
+	id:     "silent-connection",
 	why:    "a real program closes a connection that is silent for a minute, and if it does the run fails",
 	breaks: timedProperties,
 	touches: func(s *situation) bool {
 		return s.maySilenceProgram() && s.failsSupposing(play.Supposed{Probes: true})
 	},
 }, {
+	id: "sdk-golang-817",
 	why: "this version of sdk-golang hangs in a request while all controllers are down (sdk-golang#817). The model has " +
 		"that only after a signed login",
 	breaks: hostingProperties, touches: (*situation).mayHangUnsimulated,
 }, {
-	why: countedRefusals, breaks: []string{"no-storm"}, touches: (*situation).isCrowded,
+	id: crowded, why: countedRefusals, breaks: []string{"no-storm"}, touches: (*situation).isCrowded,
 }}
+
+const crowded = "counted-refusals"
 
 const countedRefusals = "what a busy leader refuses in a cluster of more than 250 routers is counted, and not " +
 	"simulated one by one"
@@ -126,7 +140,7 @@ func Gaps(p *plan.Plan, o *play.Outcome, tested string) (doubts []Doubt) {
 	s := &situation{p, o, tested, VersionsIn(p, tested), ClientsIn(p)}
 	for _, g := range gaps {
 		if s.versions != nil && g.touches(s) {
-			doubts = append(doubts, Doubt{RunAs: "in the model", Why: g.why, Breaks: g.breaks})
+			doubts = append(doubts, Doubt{Topic: Topic{Kind: g.id}, RunAs: "in the model", Why: g.why, Breaks: g.breaks})
 		}
 	}
 	return doubts

@@ -28,7 +28,7 @@ type process struct {
 	peers        []*process // the controllers that it has been connected to
 	newestPeerAt sim.Time   // when it first reached the last of them
 	firstLogin   sim.Time   // when its old tunneler first asked for a login; sim.Never if it has not
-	noLogin      string     // why no controller would have granted that login; empty if one did
+	noLogin      refusal    // why no controller would have granted that login; empty if one did
 
 	firstCounted sim.Time // when refusals of its requests were first counted instead of simulated; sim.Never if none were
 }
@@ -239,13 +239,13 @@ const loginTimeout = 30 * sim.Second
 // every login.
 func (h *history) noteLogin(s sim.Stamp, router *process) {
 	timedOut := router.firstLogin != sim.Never && s.At.Sub(router.firstLogin) >= loginTimeout
-	if timedOut && !router.loggedIn && router.noLogin == "" {
-		router.noLogin = "no controller answers within 30 seconds"
+	if timedOut && !router.loggedIn && router.noLogin == (refusal{}) {
+		router.noLogin = refusal{"timeout", "no controller answers within 30 seconds"}
 	}
 	router.firstLogin = min(router.firstLogin, s.At)
 	for id := sim.NodeID(1); h.plan.IsController(id); id++ {
 		if router.firstLogin == s.At && h.noIdentity[[2]sim.NodeID{id, s.Node}] {
-			router.noLogin = "its tunneler flag is off"
+			router.noLogin = refusal{"flag", "its tunneler flag is off"}
 		}
 	}
 }
@@ -259,3 +259,6 @@ func (h *history) Event(at sim.Time, e sim.Outside) {
 		}
 	}
 }
+
+// A refusal is a reason why a router gets no login.
+type refusal struct{ id, why string }

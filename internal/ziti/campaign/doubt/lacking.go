@@ -34,7 +34,8 @@ func Lacking(o *play.Outcome, tested string) (doubts []Doubt) {
 		if len(broken) > 0 && slices.ContainsFunc(historyOf(o, tested).routers, newTunneler) {
 			why := fmt.Sprintf("%s has a bug that its model lacks (%s). In %s it breaks %s", tested, bugAndReport(b),
 				info.ShownIn(), broken[0])
-			doubts = append(doubts, Doubt{RunAs: "in the model", Why: why, Breaks: broken})
+			topic := Topic{Kind: "lacks-" + b.String(), Version: tested, Names: broken[0]}
+			doubts = append(doubts, Doubt{Topic: topic, RunAs: "in the model", Why: why, Breaks: broken})
 		}
 	}
 	return doubts

@@ -19,7 +19,8 @@ import (
 // latentBug is a bug that strikes only by chance, or in circumstances that a scenario does not specify.
 type latentBug struct {
 	play.Supposed
-	says string
+	topic Topic
+	says  string
 }
 
 // latentBugs returns the bugs of the scenario's OpenZiti versions and clients that a normal run leaves switched off,
@@ -34,6 +35,7 @@ func latentBugs(p *plan.Plan, tested string) []latentBug {
 		if info := b.Info(); info.Race != "" && !seen.Has(b) {
 			seen = seen.With(b)
 			list = append(list, latentBug{play.Supposed{Races: model.SwitchesOf(b)},
+				Topic{Kind: "race-" + b.String(), Version: who},
 				fmt.Sprintf("%s has a race (%s): %s", who, bugAndReport(b), info.Race)})
 		}
 	}
@@ -56,7 +58,7 @@ func latentBugs(p *plan.Plan, tested string) []latentBug {
 		// The other is a login that hangs only if the controller has no OIDC, which a scenario does not specify.
 		for _, f := range model.ClientCatalogue() {
 			if f.Fault == model.LegacyLoginHangs && c.Switches().Has(f.Fault) {
-				list = append(list, latentBug{play.Supposed{LegacyLogin: true},
+				list = append(list, latentBug{play.Supposed{LegacyLogin: true}, Topic{Kind: "legacy-login", Version: c.Name},
 					fmt.Sprintf("%s %s (%s)", c.Name, f.What, f.Issue)})
 			}
 		}
@@ -97,7 +99,7 @@ func Races(p *plan.Plan, o *play.Outcome, version string) []Doubt {
 	for _, bug := range bugs {
 		if properties := newlyViolatedWith(o, bug.Supposed, version); len(properties) > 0 && !areHarmless() {
 			why := bug.says + ". That breaks " + strings.Join(properties, ", ")
-			return []Doubt{{RunAs: "without bad luck", Why: why, Breaks: properties}}
+			return []Doubt{{Topic: bug.topic.of(properties), RunAs: "without bad luck", Why: why, Breaks: properties}}
 		}
 	}
 	return nil

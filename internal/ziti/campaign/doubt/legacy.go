@@ -14,6 +14,8 @@ import (
 const legacyInCluster = "OpenZiti does not support legacy sessions in a cluster: the other controllers call the " +
 	"login removed, so a real router closes the program's connection within a minute, and the model keeps it open"
 
+const legacySessions = "legacy-sessions"
+
 func (s *situation) hasLegacyInCluster() bool {
 	isLegacy := func(programs plan.SDKs) bool { return programs.Legacy != "" }
 	hasPeers := s.plan.Controllers > 1 || s.plan.Spares > 0 && uses(s.plan, "join")
@@ -45,5 +47,5 @@ func (s *situation) fromLegacySessions() []Doubt {
 		cured = append(cured, s.curedBy(withPlan(others))...)
 	}
 	slices.Sort(cured)
-	return causing(slices.Compact(cured), legacyInCluster)
+	return causing(slices.Compact(cured), Topic{Kind: legacySessions}, legacyInCluster)
 }

@@ -40,5 +40,6 @@ func OfOutage(services []string) []Doubt {
 	}
 	why := fmt.Sprintf("no client reaches %s at the end, and no property checks that. If it is intended, add: expect "+
 		"reachable", cli.Few(services))
-	return []Doubt{{RunAs: "as written", Why: why, Breaks: []string{"reachable"}}}
+	return []Doubt{{Topic: Topic{Kind: "unreachable"}.of(services), RunAs: "as written", Why: why,
+		Breaks: []string{"reachable"}}}
 }

@@ -76,7 +76,7 @@ func withinBudget(o *play.Outcome, find func(*play.Outcome) []Doubt) []Doubt {
 	}
 	doubts := find(o)
 	if budget.Exhausted() {
-		doubts = append(doubts, Doubt{RunAs: "in the model",
+		doubts = append(doubts, Doubt{Topic: Topic{Kind: "budget"}, RunAs: "in the model",
 			Why: "it is unknown whether a gap of the model matters, because " + trial.ErrExhausted.Error()})
 	}
 	return doubts

@@ -15,19 +15,19 @@ import (
 var suppositions = []struct {
 	play.Supposed
 	concerns func(s *situation) bool // false if the assumption cannot help, which saves the rerun
-	why      string
+	id, why  string
 }{{
-	play.Supposed{Probes: true}, (*situation).maySilenceProgram,
+	play.Supposed{Probes: true}, (*situation).maySilenceProgram, "probes",
 	"a real program closes a connection that is silent for a minute, and the model keeps this one open",
 }, {
-	play.Supposed{TCPTimeouts: true}, (*situation).maySilence,
+	play.Supposed{TCPTimeouts: true}, (*situation).maySilence, "tcp-timeouts",
 	"TCP ends a silent connection within about a quarter of an hour, and the model keeps this one open",
 }, {
-	play.Supposed{LoginsEnd: true}, (*situation).keepsExpiredLogin,
+	play.Supposed{LoginsEnd: true}, (*situation).keepsExpiredLogin, "logins-end",
 	"a real program may close its connections when its login expires, and the model keeps them open",
 }, {
 	play.Supposed{SlowStart: true}, func(s *situation) bool { return s.startsSomeRouter() && s.failsOnlyInTime() },
-	"a real router hosts nothing in its first second (set start-look=1s), and that of the model does",
+	"slow-start", "a real router hosts nothing in its first second (set start-look=1s), and that of the model does",
 }}
 
 // Violations returns a doubt for each gap of the model on which a violation of run o depends. tested is the version
@@ -56,23 +56,24 @@ func gapsBehindViolations(o *play.Outcome, tested string) (doubts []Doubt) {
 }
 
 // causing returns a doubt about some violated properties, if there are any.
-func causing(properties []string, why string) []Doubt {
+func causing(properties []string, t Topic, why string) []Doubt {
 	if len(properties) == 0 {
 		return nil
 	}
-	return []Doubt{{RunAs: "in the model", Why: why, Breaks: properties, Causes: properties}}
+	return []Doubt{{Topic: t, RunAs: "in the model", Why: why, Breaks: properties, Causes: properties}}
 }
 
 // unless returns a doubt about the violations that a variant cures. difference says how the model differs from that.
-func (s *situation) unless(withoutGap variant, difference string) []Doubt {
+func (s *situation) unless(withoutGap variant, t Topic, difference string) []Doubt {
 	cured := s.curedBy(withoutGap)
-	return causing(cured, difference+". Without that difference the run does not violate "+strings.Join(cured, ", "))
+	return causing(cured, t.of(cured),
+		difference+". Without that difference the run does not violate "+strings.Join(cured, ", "))
 }
 
 func (s *situation) fromSuppositions() (doubts []Doubt) {
 	for _, row := range suppositions {
 		if Violates(s.outcome, doubts) && row.concerns(s) {
-			doubts = append(doubts, s.unless(s.supposing(row.Supposed), row.why)...)
+			doubts = append(doubts, s.unless(s.supposing(row.Supposed), Topic{Kind: row.id}, row.why)...)
 		}
 	}
 	return doubts
@@ -96,7 +97,8 @@ func (s *situation) fromUnreadVersion() []Doubt {
 	return s.unless(func(o play.Outcome) (*play.Outcome, error) {
 		o.Algorithm = newest
 		return o.Supposing(play.Supposed{})
-	}, fmt.Sprintf("%s was not read, and may have fixes of %s that its model lacks", s.tested, newest.Version))
+	}, Topic{Kind: "later-fixes", Version: s.tested},
+		fmt.Sprintf("%s was not read, and may have fixes of %s that its model lacks", s.tested, newest.Version))
 }
 
 // fromRestore finds the violations due to the command that restores a database, in a version that lacks it. There an
@@ -111,7 +113,7 @@ func (s *situation) fromRestore() []Doubt {
 			d.Word = "copied"
 		}
 	}
-	return s.unless(withPlan(byCopy),
+	return s.unless(withPlan(byCopy), Topic{Kind: "restore-command"},
 		"this version restores a database only from a copied file (ziti#2408), and the model uses a later command")
 }
 
@@ -124,7 +126,7 @@ func (s *situation) fromCountedRefusals() []Doubt {
 	return causing(violatedWhere(s.outcome, func(v *verdict.Verdict) bool {
 		return v.Property == "no-storm" &&
 			slices.ContainsFunc(h.routers, func(r *process) bool { return h.mayAffect(r, r.firstCounted, v) })
-	}), countedRefusals)
+	}), Topic{Kind: crowded}, countedRefusals)
 }
 
 // Violates reports whether run o has a violation that is not advisory and that none of the doubts concerns.

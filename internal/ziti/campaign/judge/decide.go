@@ -66,6 +66,7 @@ type Open struct {
 	Verdict      *verdict.Verdict // one that is unknown, or a violation that depends on a gap of the model
 	IsCheck      bool             // that verdict is on a check of the user
 	Why          string           // a doubt, or why an experiment or a comparison is unresolved
+	Topic        doubt.Topic      // what Why is about, unless that is an experiment
 	IsExperiment bool
 
 	Excuse string // the rule by which the case needs no answer; if there is none, it has no verdict
@@ -261,7 +262,7 @@ func (d *Decision) addUnknown() {
 		for _, r := range run.Rulings {
 			if r.Rule.Name == unresolved {
 				why := "it is not known whether its violation of " + r.Property + " is new, since " + r.Rule.Why
-				d.addOpen(Open{Why: why})
+				d.addOpen(Open{Why: why, Topic: doubt.Topic{Kind: "unresolved", Names: r.Property}})
 			} else if r.IsUndecided() {
 				d.addOpen(Open{Verdict: new(run.Outcome.Report.Verdict(r.Property))})
 			}
@@ -284,7 +285,7 @@ func (d *Decision) addDoubts() {
 	}
 	var open []Open
 	for _, reason := range doubts {
-		if o := (Open{Why: reason.Why}); !slices.Contains(open, o) {
+		if o := (Open{Why: reason.Why, Topic: reason.Topic}); !slices.Contains(open, o) {
 			open = append(open, o)
 		}
 	}
