@@ -47,6 +47,8 @@ var (
 		"Change what the constructors return, skip methods with //gyre:skip" + orWaive}
 	uncallable = obstacle{"methods", "they have methods that Gyre cannot call",
 		"Return their arguments from a function Concurrent..., mark them with //gyre:skip" + orWaive}
+	notConstructed = obstacle{"constructor", "--types cannot construct them",
+		"Write their functions Concurrent... in test files, leave them out with -skip" + orWaive}
 	notReached      = obstacle{"", "the search ended before their turn", "Run gyre test to its end."}
 	outlastsTimeout = obstacle{kindUnfinished, "they pass only in virtual time, and would outlast -timeout under go test",
 		"Raise -timeout, shorten their waits" + orWaive}
@@ -132,7 +134,7 @@ func (s *subject) Unfinished() (problems []campaign.Problem) {
 		}
 	}
 	for _, t := range s.search.Skipped {
-		if isLeftOut := t.Package.OnlyTypes && t.Reason == triage.HasNoCalls; t.Reason != triage.SkipsItself && !isLeftOut {
+		if isOfType := t.Package.OnlyTypes && t.Reason == triage.HasNoCalls; t.Reason != triage.SkipsItself && !isOfType {
 			problem := s.problem(t.Test, skipObstacles[t.Reason], t.Detail)
 			problem.Fails, problem.Messages = strings.Join(t.Fails, "\n"), strings.Join(t.Messages, "\n")
 			problems = append(problems, problem)
@@ -158,7 +160,7 @@ func (s *subject) Unfinished() (problems []campaign.Problem) {
 			problems = append(problems, s.problem(group.Test, crowdedOut, ""))
 		}
 	}
-	problems = append(problems, s.withoutCalls()...)
+	problems = slices.Concat(problems, s.withoutInstance(), s.withoutCalls())
 	for _, p := range s.listed {
 		if s.search.OwesPlainRun(p) && !slices.ContainsFunc(s.search.Tests(),
 			func(t *search.State) bool { return t.Package == p && !t.IsReady() }) {
@@ -222,8 +224,44 @@ func (s *subject) hasFailed(t runner.Test) bool {
 	})
 }
 
-// withoutCalls returns the generated tests of which no input has run. With Config.Types the summary lists those, and it
-// is a problem only if there is no other, or if they were not even tried.
+// withoutInstance returns the types that are meant for concurrent use, and that Config.Types has not constructed.
+func (s *subject) withoutInstance() (problems []campaign.Problem) {
+	add := func(t runner.Test, typeName, why string) {
+		if len(s.Files) == 0 && !s.isTestedByOther(t, typeName) {
+			problems = append(problems, s.problem(t, notConstructed, fmt.Sprintf("%.200s", why)))
+		}
+	}
+	for _, t := range s.search.Skipped {
+		if !t.Package.OnlyTypes || t.Reason != triage.HasNoCalls {
+			continue
+		}
+		// If the methods are known, there was an instance. Then the user has skipped them, or notRun reports them.
+		n := s.search.StateOf(t.Test).Covered()
+		lacksOnlyMethods := len(n.Methods) == 0 && len(n.LeftOut)+len(n.Uncallable) > 0
+		if n.Constructor != "" && !lacksOnlyMethods {
+			add(t.Test, n.Type, t.Detail)
+		}
+	}
+	for _, p := range s.listed {
+		for _, o := range p.Omissions {
+			if o.Constructor != "" && p.Err == nil {
+				add(runner.Test{Package: p, Name: o.Test}, o.Type, o.Reason)
+			}
+		}
+	}
+	return problems
+}
+
+// isTestedByOther reports whether another test than t has instances of the named type, as that of an interface may.
+func (s *subject) isTestedByOther(t runner.Test, typeName string) bool {
+	return slices.ContainsFunc(s.search.Tests(), func(other *search.State) bool {
+		n := other.Covered()
+		isTested := n.Checked > 0 || other.IsStopped() && !s.search.WasSkipped(other)
+		return other.Package == t.Package && other.Name != t.Name && isTested && slices.Contains(n.Instances, typeName)
+	})
+}
+
+// withoutCalls returns the generated tests of which no input has run.
 func (s *subject) withoutCalls() (problems []campaign.Problem) {
 	hasCalls := false
 	var untried []campaign.Problem
@@ -232,16 +270,13 @@ func (s *subject) withoutCalls() (problems []campaign.Problem) {
 		switch n := t.Covered(); {
 		case wasSearched && n.Checked+n.Discarded == 0 && s.search.WasCutByTime(t):
 			untried = append(untried, s.problem(t.Test, typeWithoutTime, ""))
-		case wasSearched && n.Checked == 0:
+		case wasSearched && n.Checked == 0 && (!s.Types || !s.isTestedByOther(t.Test, n.Type)):
 			problems = append(problems, s.problem(t.Test, noCalls, fmt.Sprint(n.Discarded, " programs were discarded")))
 		case len(n.Methods) > 0:
 			hasCalls = true
 		}
 	}
-	switch {
-	case s.Types && hasCalls:
-		return untried
-	case s.Types && len(problems)+len(untried) == 0:
+	if s.Types && !hasCalls && len(problems)+len(untried) == 0 {
 		return []campaign.Problem{{
 			Outcome: cli.Inconclusive, Name: strings.Join(s.Patterns, " "), Reason: "they have no type that --types can test",
 			Remedy: "Write a function Concurrent... for the types that are meant for concurrent use.",

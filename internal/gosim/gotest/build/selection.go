@@ -6,6 +6,8 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+
+	"gyre/internal/gosim/gotest/workload"
 )
 
 // This file decides which tests run, and in which order, as go test does with -run, -skip, -shuffle and -list.
@@ -107,6 +109,11 @@ func (p *Package) selectTests(c *Config) error {
 		return fmt.Errorf("%s: %w", p.Path, err)
 	}
 	p.TestNames = append(p.TestNames, generatedNames...)
+	p.Omissions = slices.DeleteFunc(p.Omissions, func(o workload.Omission) bool {
+		skipped, skippedSubtests := matchTest(skip, o.Test)
+		selected, _ := matchTest(run, o.Test)
+		return !selected || c.Skip != "" && skipped && skippedSubtests == ""
+	})
 	for _, name := range p.TestNames {
 		skipped, skippedSubtests := matchTest(skip, name)
 		selected, subtests := matchTest(run, name)

@@ -136,7 +136,7 @@ func (*Hidden) Do() {}`)
 	check.Equal(t, "types", got, []string{
 		"[NewClaimed Open] [new(Void) stub m/p.Sink]", "[_.Build(_)] [Begin _.Big()]",
 		"[NewSharded[int, float64]] [Loud[int, float64]]", "[&Zero{Max: _} new(Zero)] []", "[NewLatch] []",
-		"Builder false it has no lo", "Denied true its document", "Hidden true no exported ", "Plain false it has no lo",
+		"Builder false it has no lo", "Denied false its document", "Hidden true no exported ", "Plain false it has no lo",
 		"Void false it has no lo",
 	})
 }

@@ -76,7 +76,7 @@ func (g guesser) foreignInterfaces() (list []*types.Named) {
 func (g guesser) testOf(named *types.Named) (*Test, workload.Omission, error) {
 	name, doc := named.Obj().Name(), g.loader.Doc(named.Obj())
 	omit := func(reason string, matters bool) (*Test, workload.Omission, error) {
-		o := workload.Omission{Type: name, Reason: reason}
+		o := workload.Omission{Test: prefix + name, Type: name, Reason: reason}
 		if matters {
 			o.Constructor = g.constructorToWrite(named)
 		}
@@ -101,7 +101,7 @@ func (g guesser) testOf(named *types.Named) (*Test, workload.Omission, error) {
 		g.external.Scope().Lookup(prefix+name) != nil:
 		return omit("it has "+prefix+name+", which runs without --types", false)
 	case says(deniesSafety, doc):
-		return omit("its documentation rules out concurrent use", true)
+		return omit("its documentation rules out concurrent use", false)
 	}
 	typ, constructors := g.constructorsOf(named, functions)
 	if typ == nil {

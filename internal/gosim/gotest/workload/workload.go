@@ -74,6 +74,7 @@ type Summary struct {
 
 // An Omission is a type that gets no test of its own.
 type Omission struct {
+	Test         string // the name that its test would have
 	Type, Reason string
 	// Constructor is the declaration of the function that would get it tested. It is empty unless the type is meant for
 	// concurrent use, and nothing else tests it.
