@@ -12,6 +12,7 @@ import (
 	"gyre/internal/campaign/viatest"
 	"gyre/internal/cli"
 	"gyre/internal/finding"
+	"gyre/internal/redact"
 	"gyre/internal/ziti/campaign/judge"
 	"gyre/scenarios/plan"
 )
@@ -35,6 +36,9 @@ func (s *subject) Decode(file *finding.Saved) (*testCase, error) {
 	from, err := parseOrigin(file.Origin)
 	if err != nil {
 		return nil, err
+	}
+	if name := redact.NamedVariables(file.Cause.Kind); s.isCheck(name) {
+		file.Cause.Kind = name // Releases up to 40176e63 did not mask it.
 	}
 	saved := &testCase{HostingFinding: HostingFinding{Plan: p}, cause: file.Cause, path: file.Path, from: from}
 	saved.cause = s.ownCause(saved)
@@ -110,7 +114,7 @@ func (s *subject) lacksCheck(saved *testCase) campaign.Problem {
 		Detail: fmt.Sprintf("%s is about the check %s", saved.path, cmp.Or(saved.cause.Kind, saved.cause.String())),
 		Remedy: "Run the test that has the check, add it to Scenario.Checks, or remove the file.",
 	}
-	if test := viatest.SavedBy(saved.path); test != "" && test != s.test.Test {
+	if test := viatest.SavedBy(saved.path); test != "" && !redact.IsTest(test, s.test.Test) {
 		p.Detail += fmt.Sprintf(": try go test -run %s -gyre.replay %s", cli.Quote(intest.RunPattern(test)),
 			cli.Quote(saved.path))
 	}

@@ -14,6 +14,7 @@ import (
 
 	"gyre/checker"
 	"gyre/internal/cli"
+	"gyre/internal/redact"
 	"gyre/internal/textfile"
 	"gyre/internal/ziti/campaign/vacuity"
 	"gyre/model/router"
@@ -105,9 +106,13 @@ func newScenarioSearch(scenario Scenario) (s *search, err error) {
 		return nil, err
 	}
 	for _, check := range scenario.Checks {
+		check.Name = redact.NamedVariables(check.Name) // Saved files and their names have it.
 		s.addCheck(check)
 	}
 	for _, property := range scenario.Violates {
+		if masked := redact.NamedVariables(property); s.isCheck(masked) {
+			property = masked
+		}
 		err = errors.Join(err, s.pin(property))
 	}
 	a := s.options.Algorithm

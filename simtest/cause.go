@@ -190,7 +190,7 @@ func isSpin(v *violation) bool {
 // cause returns the cause of v, without the classes of faults that it needs.
 func (v *violation) cause() finding.Cause {
 	// A blank stands for an empty name or message, so that the text has its colon.
-	c := finding.Cause{Kind: cmp.Or(v.property, " "), Class: v.class}
+	c := finding.Cause{Kind: cmp.Or(redact.NamedVariables(v.property), " "), Class: v.class}
 	if v.function != "" {
 		c.Places = []finding.Place{{Function: v.function}}
 	}

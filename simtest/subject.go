@@ -15,6 +15,7 @@ import (
 	"gyre/internal/cli"
 	"gyre/internal/explain/handover"
 	"gyre/internal/finding"
+	"gyre/internal/redact"
 	"gyre/internal/surroundings"
 	"gyre/sim"
 )
@@ -487,7 +488,7 @@ func (o *outcome) doubt(cause finding.Cause) string {
 		return "the same check fails in another way"
 	}
 	for _, s := range o.series {
-		if s.unchecked != "" && (cause.IsZero() || cause.IsKind(s.name)) {
+		if s.unchecked != "" && (cause.IsZero() || cause.IsKind(redact.NamedVariables(s.name))) {
 			return "it was not checked: " + s.unchecked
 		}
 	}

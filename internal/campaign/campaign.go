@@ -274,7 +274,7 @@ func (c *Campaign[C]) finish() {
 	if c.Accept != "" {
 		c.report.AcceptErr = errors.Join(c.report.AcceptErr, c.ledger.Accept(c.Accept))
 	}
-	for i := range c.report.Problems { // The lines of waivers stay, since they must match. They have no output.
+	for i := range c.report.Problems { // The lines of waivers have been masked.
 		p := &c.report.Problems[i]
 		p.Detail, p.Messages = redact.Text(p.Detail), redact.Text(p.Messages)
 	}

@@ -19,7 +19,7 @@ import (
 func recordOf[C any](f *Failure[C]) finding.Record {
 	r := finding.Record{Cause: f.Cause, Origin: f.Origin}
 	if f.Scope != (finding.Scope{}) {
-		r.Scope = []finding.Scope{f.Scope}
+		r.Scope = []finding.Scope{f.Scope.Masked()}
 	}
 	return r
 }

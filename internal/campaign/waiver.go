@@ -1,6 +1,7 @@
 package campaign
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"io/fs"
@@ -13,6 +14,7 @@ import (
 
 	"gyre/internal/cli"
 	"gyre/internal/finding"
+	"gyre/internal/redact"
 	"gyre/internal/safefile"
 	"gyre/internal/textfile"
 )
@@ -70,11 +72,17 @@ type waiverFile struct {
 // reasonFor returns the reason that the file gives for a waiver, or for one of a former kind. It may have none.
 func (f *waiverFile) reasonFor(w Waiver, formerKinds string) string {
 	for _, kind := range append([]string{w.Kind}, strings.Fields(formerKinds)...) {
-		if reason := f.reasons[Waiver{w.File, w.Name, kind}]; reason != "" {
+		masked := Waiver{w.File, redact.Test(w.Name), kind}
+		if reason := cmp.Or(f.reasons[Waiver{w.File, w.Name, kind}], f.reasons[masked]); reason != "" {
 			return reason
 		}
 	}
 	return ""
+}
+
+// checksOf returns the checks that may fail for the named test.
+func (f *waiverFile) checksOf(name string) []string {
+	return slices.Concat(f.fails[name], f.fails[redact.Test(name)])
 }
 
 // applyWaivers marks the problems that are waived. With Accept, it first writes a waiver for each that can have one.
@@ -119,35 +127,40 @@ func (f *waiverFile) advise(p *Problem) {
 
 // missingLines returns the lines that the file lacks to waive p.
 func (f *waiverFile) missingLines(p *Problem, reason string) (lines []string) {
-	if w := p.Waiver; f.reasonFor(p.Waiver, p.FormerKinds) == "" {
-		lines = append(lines, quoteName(w.Name)+" "+w.Kind+": "+strings.Join(strings.Fields(reason), " "))
+	name := quoteName(redact.Test(p.Waiver.Name))
+	if f.reasonFor(p.Waiver, p.FormerKinds) == "" {
+		lines = append(lines, name+" "+p.Waiver.Kind+": "+strings.Join(strings.Fields(redact.Variables(reason)), " "))
 	}
 	for _, check := range f.unlisted(p) {
-		lines = append(lines, quoteName(p.Waiver.Name)+" "+kindFails+": "+check)
+		lines = append(lines, name+" "+kindFails+": "+check)
 	}
 	return lines
 }
 
 // unlisted returns the checks that fail for the problem p, and for which the file has no line.
 func (f *waiverFile) unlisted(p *Problem) (checks []string) {
+	listed := f.checksOf(p.Waiver.Name)
 	for check := range strings.Lines(p.Fails) {
-		check = asListed(check)
-		if !slices.Contains(f.fails[p.Waiver.Name], check) && !slices.Contains(checks, check) {
-			checks = append(checks, check)
+		masked := asListed(check)
+		if !slices.Contains(listed, masked) && !slices.Contains(listed, shorten(check)) && !slices.Contains(checks, masked) {
+			checks = append(checks, masked)
 		}
 	}
 	return checks
 }
 
 // asListed returns a check as a file of waivers has it.
-func asListed(check string) string {
+func asListed(check string) string { return shorten(redact.Name(check)) }
+
+// shorten is asListed without the mask, which releases up to 40176e63 did not apply.
+func shorten(check string) string {
 	return strings.Join(strings.Fields(fmt.Sprintf("%.300s", check)), " ")
 }
 
 // apply marks p as waived if the file covers it, or else says why its waiver does not hold.
 func (f *waiverFile) apply(p *Problem) {
 	reason, unlisted := f.reasonFor(p.Waiver, p.FormerKinds), f.unlisted(p)
-	if reason != "" && len(f.fails[p.Waiver.Name]) > 0 && len(unlisted) > 0 {
+	if reason != "" && len(f.checksOf(p.Waiver.Name)) > 0 && len(unlisted) > 0 {
 		p.Detail = strings.TrimPrefix(p.Detail+"; its waiver does not cover the "+cli.Few(unlisted), "; ")
 		i := slices.IndexFunc(strings.Split(p.Fails, "\n"), func(check string) bool { return asListed(check) == unlisted[0] })
 		if messages := strings.Split(p.Messages, "\n"); i < len(messages) && messages[i] != "" {

@@ -36,3 +36,29 @@ func TestCommentIsNoWaiver(t *testing.T) {
 		t.Errorf("have the waivers %v and the error %v, want neither", f.reasons, err)
 	}
 }
+
+func TestWaiverHasNoSecretAndAStoredOneHolds(t *testing.T) {
+	t.Setenv("API_TOKEN", "madeupStaple")
+	t.Setenv("OTHER_TOKEN", "madeupClip")
+	fresh := &waiverFile{path: filepath.Join(t.TempDir(), "gyre.waivers")}
+	problem := func(name, skipped string) *Problem {
+		return &Problem{Waiver: Waiver{fresh.path, "TestA/" + name, "limit"}, Fails: "skip of TestA/" + skipped}
+	}
+	err := fresh.add([]*Problem{problem("madeupStaple", "madeupStaple")}, "madeupStaple has expired")
+	if err != nil || strings.Contains(fresh.text, "madeup") {
+		t.Fatalf("have the error %v, and the file\n%s", err, fresh.text)
+	}
+	stored := &waiverFile{path: fresh.path}
+	stored.parse("TestA/madeupStaple limit: later\nTestA/madeupStaple fails: skip of TestA/madeupStaple\n")
+	for _, f := range []*waiverFile{fresh, stored} {
+		for p, want := range map[*Problem]bool{
+			problem("madeupStaple", "madeupStaple"): true,
+			problem("madeupStaple", "madeupClip"):   false,
+			problem("madeupClip", "madeupStaple"):   false,
+		} {
+			if f.apply(p); (p.Waived != "") != want {
+				t.Errorf("%s with the %s is waived: %t, by\n%s", p.Waiver.Name, p.Fails, !want, f.text)
+			}
+		}
+	}
+}

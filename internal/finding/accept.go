@@ -33,7 +33,7 @@ func (s *Saved) excuses(o *Occurrence) bool {
 
 // isOfOtherTest reports whether the file was saved for a failure in another test or subtest than that of o.
 func (s *Saved) isOfOtherTest(o *Occurrence) bool {
-	return len(s.Scope) > 0 && !slices.ContainsFunc(s.Scope, func(scope Scope) bool { return scope.Test == o.Scope.Test })
+	return len(s.Scope) > 0 && !slices.ContainsFunc(s.Scope, func(scope Scope) bool { return scope.Names(o.Scope.Test) })
 }
 
 // Masks reports whether o only looks like the failure in the file s: it is excused in its test, while s is not accepted
@@ -148,7 +148,7 @@ func (l *Ledger) notes(o *Occurrence, files []*Saved, excuse *Saved) (notes []st
 		notes = append(notes, "this acceptance is from an earlier release, and covers other failures of the same check; "+
 			"to narrow it, run: "+l.AcceptCommand(excuse))
 	case excuse != nil, o.Worsened:
-	case slices.Contains(accepted, o.Scope.Test):
+	case slices.ContainsFunc(accepted, func(test string) bool { return redact.IsTest(test, o.Scope.Test) }):
 		notes = append(notes, "it was accepted while "+o.Scope.Test+" passed under the default schedule, which now fails")
 	case len(accepted) > 0:
 		notes = append(notes, "it is accepted for "+cli.Few(accepted)+", but not for "+o.Scope.Test)
@@ -209,7 +209,7 @@ func (l *Ledger) Accept(reason string) error {
 	}
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	acceptances := l.planAcceptances(reason)
+	acceptances := l.planAcceptances(redact.Variables(reason))
 	var errs []error
 	for _, a := range acceptances {
 		errs = append(errs, l.write(a))
@@ -239,7 +239,7 @@ func (l *Ledger) planAcceptances(reason string) (all []*acceptance) {
 		}
 		a := byCause[key]
 		if s.Scope != (Scope{}) {
-			a.Scope = append(a.Scope, s.Scope)
+			a.Scope = append(a.Scope, s.Scope.Masked())
 		}
 		for _, path := range s.files {
 			a.files = addSorted(a.files, path)
@@ -297,6 +297,7 @@ func (a *acceptance) extending(old Record) Record {
 		}
 	}
 	slices.SortFunc(r.Scope, func(x, y Scope) int { return cmp.Compare(x.Test, y.Test) })
+	r.Scope = slices.Compact(r.Scope) // Two names may differ only in their credentials.
 	return r
 }
 

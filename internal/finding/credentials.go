@@ -64,6 +64,9 @@ var normalizedURL = regexp.MustCompile(`:PATH:[^\s@]+@`)
 
 // maskSaved returns the cause in a file, with the credentials masked that can still be recognized in it.
 func maskSaved(c Cause) Cause {
+	if c.Notation == OfChecks {
+		c.Kind = redact.NamedVariables(c.Kind) // It is the name of a check.
+	}
 	text := &c.Message
 	if c.IsLegacy() && (c.Notation == OfFaults || c.Notation == OfChecks) { // The others have no message.
 		text = &c.legacy

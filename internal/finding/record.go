@@ -10,6 +10,7 @@ import (
 	"strings"
 	"unicode"
 
+	"gyre/internal/redact"
 	"gyre/internal/surroundings"
 	"gyre/internal/textfile"
 )
@@ -43,8 +44,14 @@ type Scope struct {
 
 // covers reports whether an acceptance with the scope s applies to a failure with the scope other.
 func (s Scope) covers(other Scope) bool {
-	return s.Test == other.Test && (s.ByDefault || !other.ByDefault)
+	return s.Names(other.Test) && (s.ByDefault || !other.ByDefault)
 }
+
+// Names reports whether a scope in a file is about the given test.
+func (s Scope) Names(test string) bool { return redact.IsTest(s.Test, test) }
+
+// Masked returns the scope of a failure as a file has it.
+func (s Scope) Masked() Scope { return Scope{redact.Test(s.Test), s.ByDefault} }
 
 // String returns the scope as files and reports state it.
 func (s Scope) String() string {

@@ -83,7 +83,9 @@ func Patterns(text string) string {
 	text = b.String() + text[done:]
 	for _, form := range forms {
 		for _, m := range slices.Backward(form.FindAllStringSubmatchIndex(text, -1)) {
-			text = text[:m[2]] + Mask + text[m[3]:]
+			if !maskOfVariable.MatchString(text[m[2]:m[3]]) {
+				text = text[:m[2]] + Mask + text[m[3]:]
+			}
 		}
 	}
 	return text

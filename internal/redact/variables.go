@@ -1,6 +1,7 @@
 package redact
 
 import (
+	"cmp"
 	"encoding/base64"
 	"encoding/json"
 	"html"
@@ -8,6 +9,7 @@ import (
 	"net/url"
 	"os"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -26,17 +28,20 @@ var placeholders = []string{"true", "false", "none", "null", "test", "pass", "fa
 
 // Variables returns text with Mask in the place of each secret of the environment, whatever surrounds it. Its result
 // depends on the machine, so it is only for text that is shown or saved, and not for text that is parsed.
-func Variables(text string) string {
-	var hidden []bool // Secrets may overlap, so none is replaced before all have been found.
-	for _, secret := range environmentSecrets() {
-		start := secret[:min(len(secret), minPart)]
+func Variables(text string) string { return replaceSecrets(text, func(string) string { return Mask }) }
+
+// replaceSecrets returns text with the result of mask in the place of each secret of the environment.
+func replaceSecrets(text string, mask func(variable string) string) string {
+	var hidden []*secret // Secrets may overlap, so none is replaced before all have been found.
+	for _, s := range environmentSecrets() {
+		start := s.text[:min(len(s.text), minPart)]
 		for at := strings.Index(text, start); at >= 0; at = indexFrom(text, start, at+1) {
-			n := matchSecret(text, at, secret)
+			n := matchSecret(text, at, s.text)
 			if n > 0 && hidden == nil {
-				hidden = make([]bool, len(text))
+				hidden = make([]*secret, len(text))
 			}
 			for i := range n {
-				hidden[at+i] = true
+				hidden[at+i] = s
 			}
 		}
 	}
@@ -44,11 +49,11 @@ func Variables(text string) string {
 		return text
 	}
 	var b strings.Builder
-	for i, isHidden := range hidden {
-		if !isHidden {
+	for i, s := range hidden {
+		if s == nil {
 			b.WriteByte(text[i])
-		} else if i == 0 || !hidden[i-1] {
-			b.WriteString(Mask)
+		} else if i == 0 || hidden[i-1] == nil {
+			b.WriteString(mask(s.variable))
 		}
 	}
 	return b.String()
@@ -83,27 +88,38 @@ func matchSecret(text string, at int, secret string) (n int) {
 }
 
 // An environment has the secrets of some variables. Tests change their variables, so each use compares them.
-type environment struct{ variables, secrets []string }
+type environment struct {
+	variables []string
+	secrets   []*secret
+}
+
+// A secret is one spelling of a secret, with the name of a variable that has it.
+type secret struct{ text, variable string }
 
 var lastEnvironment atomic.Pointer[environment]
 
 // environmentSecrets returns the secrets of this process, in all their spellings.
-func environmentSecrets() []string {
+func environmentSecrets() []*secret {
 	variables := os.Environ()
 	if last := lastEnvironment.Load(); last != nil && slices.Equal(last.variables, variables) {
 		return last.secrets
 	}
-	var secrets []string
+	var secrets []*secret
 	for _, variable := range variables {
 		name, value, _ := strings.Cut(variable, "=")
-		for _, secret := range secretsOf(strings.ToUpper(name), strings.TrimSpace(value)) {
-			if len(secret) >= minSecret && !slices.Contains(placeholders, strings.ToLower(secret)) {
-				secrets = append(secrets, spellings(secret)...)
+		for _, text := range secretsOf(strings.ToUpper(name), strings.TrimSpace(value)) {
+			if len(text) < minSecret || slices.Contains(placeholders, strings.ToLower(text)) {
+				continue
+			}
+			for _, spelling := range spellings(text) {
+				secrets = append(secrets, &secret{spelling, name})
 			}
 		}
 	}
-	slices.Sort(secrets)
-	secrets = slices.Compact(secrets)
+	slices.SortFunc(secrets, func(a, b *secret) int {
+		return cmp.Or(cmp.Compare(a.text, b.text), cmp.Compare(a.variable, b.variable))
+	})
+	secrets = slices.CompactFunc(secrets, func(a, b *secret) bool { return a.text == b.text })
 	lastEnvironment.Store(&environment{variables, secrets})
 	return secrets
 }
@@ -149,6 +165,9 @@ func spellings(secret string) []string {
 		url.QueryEscape(secret), url.PathEscape(secret), url.User(secret).String(),
 		base64.RawStdEncoding.EncodeToString([]byte(secret)),
 	}
+	inName := AsSubtest(secret)
+	inPattern := strings.ReplaceAll(regexp.QuoteMeta(inName), "/", "$/^") // as in the value of -run
+	all = append(all, inName, inPattern)
 	if decoded, err := url.PathUnescape(secret); err == nil && len(decoded) >= minSecret { // It may be a part of a URL.
 		all = append(all, decoded)
 	}

@@ -9,6 +9,7 @@ import (
 	"sync"
 
 	"gyre/internal/finding"
+	"gyre/internal/redact"
 )
 
 // This file gives each test a directory of its own, which every file system and the zip file of a Go module can hold.
@@ -39,6 +40,22 @@ func dirNames(name string) []string {
 		return []string{hashed}
 	}
 	return []string{name, hashed}
+}
+
+// nameForDir returns the name after which the directory of a test is named. It has no secret, unless a release up to
+// 40176e63 has made such a directory, which then has the test's findings.
+func nameForDir(root, test string) string {
+	masked := redact.Test(test)
+	if masked == test {
+		return test
+	}
+	unmasked := testDir(root, test)
+	entries, _ := os.ReadDir(filepath.Dir(unmasked)) // It need not exist.
+	isOwn := func(e os.DirEntry) bool { return laterCall.ReplaceAllString(e.Name(), "") == filepath.Base(unmasked) }
+	if slices.ContainsFunc(entries, isOwn) {
+		return test
+	}
+	return masked
 }
 
 // testDir returns the directory of a test, with one level below root for each subtest.

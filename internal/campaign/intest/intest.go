@@ -160,11 +160,13 @@ func (s *testSubject[C]) Path(f *campaign.Failure[C]) string {
 }
 
 func (s *testSubject[C]) Encode(f *campaign.Failure[C], file campaign.File) (string, error) {
-	header := viatest.Header(s.Test)
+	header := viatest.Header
 	if file.Record.Origin != "" {
-		header = viatest.HeaderWithOrigin(s.Test)
+		header = viatest.HeaderWithOrigin
 	}
-	return finding.KeepNotes(file.Old, file.Record.Insert(header)+"\n"+s.Scenario(f), nil), nil
+	isUnmaskedHeader := func(comment string) bool { return comment+"\n" == header(s.Test) }
+	text := file.Record.Insert(header(redact.Test(s.Test))) + "\n" + s.Scenario(f)
+	return finding.KeepNotes(file.Old, text, isUnmaskedHeader), nil
 }
 
 func (s *testSubject[C]) SurroundingsOf(f *campaign.Failure[C]) *surroundings.Record {

@@ -49,7 +49,7 @@ func ReadOptions(t testing.TB, root string) (*Options, error) {
 		ReplayOnly: *replayFlag,
 		OneSeed:    oneSeed(),
 	}
-	o.Dir = testDir(o.Root, o.Test)
+	o.Dir = testDir(o.Root, nameForDir(o.Root, o.Test))
 	// A test may simulate several worlds in turn. The scenarios of one would look fixed in another.
 	if n := countCall(t, o.Dir); n > 1 {
 		o.Dir += fmt.Sprint("+", n)

@@ -12,11 +12,11 @@ import (
 	"slices"
 	"strconv"
 	"strings"
-	"unicode"
 
 	"gyre/internal/campaign"
 	"gyre/internal/campaign/viatest"
 	"gyre/internal/cli"
+	"gyre/internal/redact"
 )
 
 // Files belong to a test by its name, so nothing replays those of a test that was renamed. Package testing does not
@@ -31,7 +31,7 @@ func (o *Options) orphans() (problems []campaign.Problem) {
 		return nil // Other packages may keep their findings there too.
 	}
 	var source *testSource
-	names, parent := strings.Split(o.Test, "/"), o.Root
+	names, parent := strings.Split(nameForDir(o.Root, o.Test), "/"), o.Root
 	for level, name := range names {
 		own := chooseDir(parent, name)
 		others := othersWithFindings(parent, own)
@@ -144,7 +144,8 @@ func (s *testSource) literals(function string) map[string]bool {
 				}
 				if literal, ok := node.(*ast.BasicLit); ok && literal.Kind == token.STRING {
 					text, _ := strconv.Unquote(literal.Value) // the parser has checked it
-					for name := range strings.SplitSeq(subtestName(text), "/") {
+					text = redact.AsSubtest(text)
+					for name := range strings.SplitSeq(text+"/"+redact.Subtest(text), "/") {
 						names[name] = true
 					}
 				}
@@ -155,22 +156,6 @@ func (s *testSource) literals(function string) map[string]bool {
 		visit(root)
 	}
 	return names
-}
-
-// subtestName returns the name that package testing makes of an argument of T.Run.
-func subtestName(text string) string {
-	var b strings.Builder
-	for _, r := range text {
-		switch {
-		case unicode.IsSpace(r):
-			b.WriteByte('_')
-		case !strconv.IsPrint(r):
-			b.WriteString(strings.Trim(strconv.QuoteRune(r), "'"))
-		default:
-			b.WriteRune(r)
-		}
-	}
-	return b.String()
 }
 
 // lacksTest reports whether dir is that of a test function which does not exist. The source must have the function

@@ -11,6 +11,7 @@ import (
 	"gyre/internal/cli"
 	"gyre/internal/explain/handover"
 	"gyre/internal/finding"
+	"gyre/internal/redact"
 )
 
 // This file serves the gyre command, if that has started the test.
@@ -46,7 +47,7 @@ func (o *Options) namedFiles() (paths []string) {
 	for _, f := range o.Request.Files {
 		rel, err := filepath.Rel(o.Root, f.Path)
 		isBelowRoot := err == nil && filepath.IsLocal(rel)
-		if finding.SameFile(filepath.Dir(f.Path), o.Dir) || f.Test == o.Test && !isBelowRoot {
+		if finding.SameFile(filepath.Dir(f.Path), o.Dir) || redact.IsTest(f.Test, o.Test) && !isBelowRoot {
 			paths = append(paths, f.Path)
 		}
 	}

@@ -30,7 +30,7 @@ func (f *Finding) Scenario() string { return f.bodyAt(filepath.Join(f.Plan.Dir, 
 func (f *Finding) TextAt(path string) string {
 	record := f.Record()
 	record.Surroundings = surroundingsOf(f.Plan)
-	return record.Insert(f.bodyAt(path))
+	return finding.MaskComments(record.Insert(f.bodyAt(path)))
 }
 
 // Record returns the cause and the acceptance that a file of the finding gets. If it comes from a saved file, it keeps

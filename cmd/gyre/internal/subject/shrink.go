@@ -29,6 +29,7 @@ func (f *ShrinkFlags) ShrinkSaved(cmd *cobra.Command, path string, shrunk func(f
 	if err != nil {
 		return err
 	}
+	text = finding.MaskComments(text)
 	_, body, _ := finding.Split(text) // Gyre has just written it.
 	before, after := len(SignificantLines(old.Body)), len(SignificantLines(body))
 	result := fmt.Sprintf("%s shrunk to %d", cli.Plural(before, "line"), after)

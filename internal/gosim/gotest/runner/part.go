@@ -31,8 +31,8 @@ func SubtestPattern(name string) string {
 
 var escaped = regexp.MustCompile(`\\(.)`)
 
-// subtestOf is the inverse of SubtestPattern. It returns "" for any other pattern.
-func subtestOf(pattern string) string {
+// SubtestOf is the inverse of SubtestPattern. It returns "" for any other pattern.
+func SubtestOf(pattern string) string {
 	name := strings.TrimSuffix(strings.TrimPrefix(pattern, "^"), "$")
 	name = escaped.ReplaceAllString(strings.ReplaceAll(name, "$/^", "/"), "$1")
 	if SubtestPattern(name) != pattern {
@@ -90,7 +90,7 @@ func (t Test) Selects(saved Test, args []string) bool {
 		slices.ContainsFunc(skipped, matchesSpec) {
 		return false
 	}
-	subtest := subtestOf(saved.Sub)
+	subtest := SubtestOf(saved.Sub)
 	if subtest == "" {
 		return t.Sub == "" || t.Sub == saved.Sub
 	}

@@ -11,11 +11,11 @@ import (
 func TestPatternSelectsExactlyItsSubtest(t *testing.T) {
 	for _, name := range []string{"a", "a/b", "a.b*", "(a|b", "[a/b]", `a\x00`, "a$/^b", "a//b", "#00", "é#01"} {
 		pattern := "^TestA$/" + SubtestPattern(name)
-		check.Equal(t, "the name of "+pattern, subtestOf(SubtestPattern(name)), name)
+		check.Equal(t, "the name of "+pattern, SubtestOf(SubtestPattern(name)), name)
 		check.Equal(t, pattern+" selects it", build.SelectsWhole(pattern, "TestA/"+name), true)
 		check.Equal(t, pattern+" selects a longer name", build.SelectsWhole(pattern, "TestA/"+name+"x"), false)
 	}
-	check.Equal(t, "the name of a user's pattern", subtestOf("^a.*$"), "")
+	check.Equal(t, "the name of a user's pattern", SubtestOf("^a.*$"), "")
 }
 
 func TestArgumentsOfPartsAreMergedWithTheUsers(t *testing.T) {

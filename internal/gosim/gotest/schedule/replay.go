@@ -55,7 +55,7 @@ func ReplayFile(w *runner.Worker, t runner.Test, file *File, cannotShareProcess 
 	saved := t.Package.FollowMoves(file.Cause, t.Name)
 	isSaved := func(s diagnose.Symptom) bool { return saved.IsZero() || saved.SameSymptom(s.Cause) }
 	inScope := func(s diagnose.Symptom) bool {
-		return isSaved(s) && slices.ContainsFunc(file.Scope, func(scope finding.Scope) bool { return scope.Test == s.Test })
+		return isSaved(s) && slices.ContainsFunc(file.Scope, func(scope finding.Scope) bool { return scope.Names(s.Test) })
 	}
 	// If the saved line is gone, any failure of its kind may be the saved one, and so rules out "fixed".
 	mayHaveReplaced := func(s diagnose.Symptom) bool { return diagnose.MayHaveReplaced(&t.Package.Tree, s, saved) }
@@ -118,7 +118,20 @@ func replayWithEarlierRuntime(w *runner.Worker, r Result, s Saved, sameCause fun
 //
 // A run reproduces the failure only if sameCause accepts its outcome, so that another bug of the test is not taken for
 // this one. sameCause may focus the outcome on a symptom.
-func ReplaySaved(w *runner.Worker, t runner.Test, s Saved, sameCause func(*diagnose.Outcome) bool) Result {
+func ReplaySaved(w *runner.Worker, t runner.Test, s Saved, sameCause func(*diagnose.Outcome) bool) (r Result) {
+	for i, unmasked := range s.unmasked(w, t) {
+		next := replayUnmasked(w, t, unmasked, sameCause)
+		if next.Verdict == Reproduced {
+			return next
+		} else if i == 0 || r.Verdict == Passes {
+			r = next
+		}
+	}
+	return r
+}
+
+// replayUnmasked is ReplaySaved for a schedule that has the real names of its subtests and specs.
+func replayUnmasked(w *runner.Worker, t runner.Test, s Saved, sameCause func(*diagnose.Outcome) bool) Result {
 	whole := t
 	t = s.selectParts(t)
 	t.Input, whole.Input = s.Input, s.Input

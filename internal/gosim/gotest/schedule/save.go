@@ -43,14 +43,14 @@ func Format(w *runner.Worker, f *Reproducer) string {
 	isTooCostly := len(saved.Switches) > fewSwitches && f.OutOfTime != nil && f.OutOfTime()
 	if !saved.FromSeed && !isTooCostly && len(saved.Switches) <= MaxSavedSwitches {
 		if anchored, ok := anchorSchedule(w, f, saved); ok {
-			return anchored.format()
+			return anchored.masked(f.Test).format()
 		}
 	}
-	return saved.format()
+	return saved.masked(f.Test).format()
 }
 
 // Draft is like Format, but makes no runs, and so lists the switches by number.
-func Draft(f *Reproducer) string { return numbered(f).format() }
+func Draft(f *Reproducer) string { return numbered(f).masked(f.Test).format() }
 
 func numbered(f *Reproducer) Saved {
 	saved := Saved{Schedule: f.Schedule, version: currentVersion, process: processOf(f.Test)}
