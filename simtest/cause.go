@@ -247,6 +247,23 @@ func (p *Plan) longestDelay() time.Duration {
 	return time.Duration(longest) * time.Microsecond
 }
 
+// These stand for errUnstable and errGrowing in a cause. Saved files have them, so they stay if those are reworded.
+const (
+	unstableSymptom = "the value keeps changing"
+	growingSymptom  = "the value keeps growing"
+)
+
+// messageOf returns what a cause has of the text of a check's error.
+func messageOf(text string, hosts []string) string {
+	switch text {
+	case errUnstable.Error():
+		return unstableSymptom
+	case errGrowing.Error():
+		return growingSymptom
+	}
+	return withoutData(text, hosts)
+}
+
 // messageToken matches a quoted string, a list in brackets, or a word, which may have a sign, dots and dashes.
 var messageToken = regexp.MustCompile(`"(?:[^"\\]|\\.)*"|\[(?:[^\[\]]|\[[^\[\]]*\])*\]|-?[\pL\pN_]+(?:[.-][\pL\pN_]+)*`)
 

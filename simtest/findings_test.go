@@ -362,15 +362,58 @@ func TestCredentialsAreNeitherSavedNorPrinted(t *testing.T) {
 }
 
 func TestFaultsThatCannotOccurGiveNoVerdict(t *testing.T) {
-	test := func(faults ...string) *testRun {
+	dir := t.TempDir()
+	test := func(faults string, flags ...string) *testRun {
 		return goTest(t, func(tb testing.TB) {
-			c := simtest.Config{Dir: t.TempDir(), Seeds: 3, Faults: faults, Immune: []string{"cloud", "reconciler"}}
+			c := simtest.Config{Dir: dir, Seeds: 3, Faults: strings.Fields(faults), Immune: []string{"cloud", "reconciler"}}
 			simtest.Test(tb, c, volumes{}.build)
-		})
+		}, flags...)
 	}
+	test("slow").expect(t, false)
+	test("crash slow").expect(t, true, "crash no-target: REASON")
+	test("crash slow", "gyre.accept", "later").expect(t, false)
+	test("crash slow").expect(t, false, "waived: crash")
+	test("crash pause slow").expect(t, true, "pause no-target: REASON")
 	test("crash").expect(t, true, "no fault of Config.Faults had anything to act on")
-	test("crash", "slow").expect(t, false, "never injected: crash")
 }
+
+func TestNamesOfSubtestsAndChecksAreSavedWithoutSecrets(t *testing.T) {
+	dir := t.TempDir()
+	test := func(name string, flags ...string) *testRun {
+		return goTest(t, func(tb testing.TB) {
+			simtest.Test(namedSubtest{tb, name}, simtest.Config{Dir: dir, Seeds: 2}, func(b *simtest.Bed[word]) {
+				b.AddProcess("app", func(*simtest.Process[word]) {})
+				b.Eventually("reaches "+name, func() error { return errors.New("refused") })
+			})
+		}, flags...)
+	}
+	// While the variable is not set, the files are like those of earlier releases.
+	test("storedClip", "gyre.accept", "later").expect(t, false)
+	t.Setenv("OLD_TOKEN", "storedClip")
+	test("storedClip").expect(t, false, "1 known")
+
+	t.Setenv("API_TOKEN", "madeup/Horse")
+	t.Setenv("OTHER_TOKEN", "madeupNail")
+	test("madeup/Horse").expect(t, true, "1 new")
+	test("madeup/Horse").expect(t, true, "1 still failing")
+	test("madeup/Horse", "gyre.accept", "later").expect(t, false)
+	t.Setenv("API_TOKEN", "madeupStaple")
+	test("madeupStaple").expect(t, false, "1 known")
+	test("madeupNail").expect(t, true, "1 new")
+	filepath.WalkDir(dir, func(path string, _ os.DirEntry, _ error) error {
+		if text, _ := os.ReadFile(path); strings.Contains(path+string(text), "madeup") {
+			t.Errorf("%s has a secret:\n%s", path, text)
+		}
+		return nil
+	})
+}
+
+type namedSubtest struct {
+	testing.TB
+	name string
+}
+
+func (s namedSubtest) Name() string { return s.TB.Name() + "/" + s.name }
 
 func TestProgramsRefuseALinkThatTheyWouldIgnore(t *testing.T) {
 	goTest(t, func(tb testing.TB) {

@@ -16,7 +16,7 @@ import (
 // gaps collects what a search has not tested or not decided, so that a pass does not mislead.
 type gaps struct {
 	faults    []string              // those that the test has listed itself
-	hasTarget bool                  // one of those has had something to act on
+	hasTarget map[string]bool       // those of them that have had something to act on
 	timers    map[timerName]bool    // whether each has fired in any run
 	lines     map[timerName]string  // where those of nodes are set, as far as known
 	unproven  map[string]busiestRun // by the name of the check
@@ -113,19 +113,19 @@ func (g *gaps) notes(injected map[string]int) (notes []cli.Note) {
 
 const faultNeeds = "a fault needs a host that is not immune, or a link, connection or lane in use"
 
-// hasTarget reports whether one of the faults that the test has listed has something to act on in the world b, whose
-// run has had the outcome o. It does if that is not known.
-func (s *subject[M]) hasTarget(b *Bed[M], o *outcome) bool {
-	return o.usage == nil || slices.ContainsFunc(s.stated.Faults, func(verb string) bool {
-		kind, _ := findFault(verb)
-		switch {
-		case verb == loseVerb:
-			return len(o.datagrams) > 0
-		case kind.Usage.Links():
-			return len(o.usage.pairs(verb)) > 0
-		}
-		return len(faultTargets(s.config, b, kind)) > 0
-	})
+// hasTarget reports whether a fault has something to act on in the world b, whose run has had the outcome o. It does if
+// that is not known.
+func (s *subject[M]) hasTarget(verb string, b *Bed[M], o *outcome) bool {
+	kind, _ := findFault(verb)
+	switch {
+	case o.usage == nil:
+		return true
+	case verb == loseVerb:
+		return len(o.datagrams) > 0
+	case kind.Usage.Links():
+		return len(o.usage.pairs(verb)) > 0
+	}
+	return len(faultTargets(s.config, b, kind)) > 0
 }
 
 // A timerName identifies a timer across runs: that of a node by its host and ID, and that of a process by its callback.

@@ -264,11 +264,11 @@ func (e *experiment) violation(c change, text string) *violation {
 	}
 	var formerly []symptom
 	if e.key != nil && e.key.at > e.at.Add(-e.settle) { // It has outlasted the deadline, which used to fail.
-		formerly = []symptom{{text, relapse}}
+		formerly = []symptom{{messageOf(text, e.hosts), relapse}}
 	}
 	count := 1 + slices.IndexFunc(changes, func(other change) bool { return other.at == c.at })
 	return &violation{
-		property: all.name, rung: evidence.Closure.String(), class: transient, message: withoutData(text, e.hosts),
+		property: all.name, rung: evidence.Closure.String(), class: transient, message: messageOf(text, e.hosts),
 		check: e.check, key: id, oscillation: &oscillation{e.omission, e.byCount, c.event}, formerly: formerly,
 		masked: maskedMessage(text, e.hosts),
 		text: fmt.Sprintf("%s: oscillation: %s %d times from %s to %s; starts, faults and operations explain %d, and %s%s",

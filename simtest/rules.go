@@ -50,7 +50,7 @@ func rulesLine(p *Plan, v *violation) string {
 }
 
 func isOfStable(c finding.Cause) bool {
-	return c.Class != "" && (c.Message == errUnstable.Error() || c.Message == errGrowing.Error())
+	return c.Class != "" && (c.Message == unstableSymptom || c.Message == growingSymptom)
 }
 
 // adoptRules applies the rules of a saved file to its plan p. It reports whether p is replayed with a plain count of
@@ -93,9 +93,9 @@ type renaming struct {
 
 // formerSymptoms returns the symptoms under which earlier rules may have reported an activity that does not end.
 func (r *runner[M]) formerSymptoms(s *stability, a *activity, class string) []symptom {
-	former := []symptom{{errUnstable.Error(), class}}
+	former := []symptom{{unstableSymptom, class}}
 	if a == &s.changing && r.bed.hold.holdsAny() { // Amid edits, the deadline never came.
-		former = append(former, symptom{errUnstable.Error(), transient})
+		former = append(former, symptom{unstableSymptom, transient})
 	}
 	return former
 }

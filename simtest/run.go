@@ -416,7 +416,7 @@ const maxViolations = 32
 func (r *runner[M]) violate(like violation, err error, remark string) (proceed bool) {
 	for _, text := range failuresIn(err) {
 		v := like
-		v.text, v.message = text+remark, withoutData(text, r.bed.hostNames())
+		v.text, v.message = text+remark, messageOf(text, r.bed.hostNames())
 		v.masked = maskedMessage(text, r.bed.hostNames())
 		rename(&v, r.renamings)
 		if !r.record(&v) {

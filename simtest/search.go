@@ -99,7 +99,11 @@ func (s *subject[M]) runSeed(seed sim.Seed, checkDeterminism bool, report *Repor
 	if checkDeterminism && len(o.violations) == 0 {
 		report.Twice++
 	}
-	report.gaps.hasTarget = report.gaps.hasTarget || s.hasTarget(b, o)
+	for _, verb := range s.stated.Faults {
+		if !report.gaps.hasTarget[verb] && s.hasTarget(verb, b, o) {
+			report.gaps.hasTarget[verb] = true
+		}
+	}
 	s.count(report, seed, p.Steps, o)
 	return p, o, b
 }
@@ -155,7 +159,7 @@ func (s *subject[M]) runLossy(p *Plan, report *Report) *outcome {
 
 func newReport() *Report {
 	return &Report{Drawn: map[string]int{}, gaps: gaps{
-		timers: map[timerName]bool{}, lines: map[timerName]string{},
+		timers: map[timerName]bool{}, lines: map[timerName]string{}, hasTarget: map[string]bool{},
 		unproven: map[string]busiestRun{}, unchecked: map[string]string{},
 	}}
 }

@@ -457,12 +457,7 @@ func (s *planSubject) Unfinished() (problems []campaign.Problem) {
 			Reason: "linearizability was not checked: no read returned in any run",
 		})
 	}
-	if g := s.report.gaps; s.report.Seeds > 1 && len(g.faults) > 0 && !g.hasTarget {
-		problems = append(problems, campaign.Problem{
-			Outcome: cli.Inconclusive, Remedy: "List faults that can occur, or none.",
-			Reason: "no fault of Config.Faults had anything to act on: " + faultNeeds,
-		})
-	}
+	problems = append(problems, s.faultsWithoutTarget()...)
 	for _, name := range slices.Sorted(maps.Keys(s.report.gaps.unchecked)) {
 		problems = append(problems, campaign.Problem{
 			Outcome: cli.Inconclusive, Name: name, Detail: s.report.gaps.unchecked[name], Remedy: remedyForStable,
@@ -473,6 +468,28 @@ func (s *planSubject) Unfinished() (problems []campaign.Problem) {
 		problems = append(problems, campaign.Problem{
 			Outcome: cli.Inconclusive, Remedy: "Make the messages of the checks less variable.",
 			Reason: fmt.Sprintf("a run failed in more than the %d ways that it records", maxViolations),
+		})
+	}
+	return problems
+}
+
+// faultsWithoutTarget returns the problems of the faults that the test has listed, and that no seed could inject. The
+// world of a single seed may well lack a target.
+func (s *planSubject) faultsWithoutTarget() (problems []campaign.Problem) {
+	g := s.report.gaps
+	if s.report.Seeds <= 1 || len(g.faults) == 0 {
+		return nil
+	}
+	if len(g.hasTarget) == 0 {
+		return []campaign.Problem{{
+			Outcome: cli.Inconclusive, Remedy: "List faults that can occur, or none.",
+			Reason: "no fault of Config.Faults had anything to act on: " + faultNeeds,
+		}}
+	}
+	for _, verb := range filter(g.faults, func(verb string) bool { return !g.hasTarget[verb] }) {
+		problems = append(problems, campaign.Problem{
+			Outcome: cli.Inconclusive, Name: verb, Remedy: "Remove these faults from Config.Faults, or waive them.",
+			Reason: "they had nothing to act on: " + faultNeeds, Waiver: s.options.Waiver(verb, "no-target"),
 		})
 	}
 	return problems
@@ -493,7 +510,8 @@ func (o *outcome) doubt(cause finding.Cause) string {
 		}
 	}
 	builtin := []string{Panic, Determinism, incompleteCanon, Stuck, Limit, Aliasing}
-	if !cause.IsZero() && !slices.ContainsFunc(slices.Concat(o.checks, builtin), cause.IsKind) {
+	isOfCheck := func(name string) bool { return cause.IsKind(name) || cause.IsKind(redact.NamedVariables(name)) }
+	if !cause.IsZero() && !slices.ContainsFunc(slices.Concat(o.checks, builtin), isOfCheck) {
 		return "the test no longer has the check that failed"
 	}
 	if cause.IsKind(linearizable) && o.histories > 0 && o.checkedHistories == 0 {

@@ -11,6 +11,7 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"fmt"
 
 	"gyre/internal/cli"
 	"gyre/internal/gosim/program/expect"
@@ -92,6 +93,10 @@ func (k *programs) Learn(ctx context.Context, g *generate.Generator, baseline *s
 		case !errors.As(err, new(sim.Limit)):
 			return err
 		}
+	}
+	for _, asked := range g.WithoutTarget() {
+		o.Omit(expect.NoTarget, fmt.Sprintf("%q has nothing to act on: a fault needs a host that is not immune, and one "+
+			"of the network needs two", asked))
 	}
 	g.Learn(baseline.Baseline, o)
 	k.learned, k.span = g.Learned, g.Span

@@ -18,6 +18,7 @@ import (
 	"gyre/internal/gosim/program/expect"
 	"gyre/internal/gosim/program/requests"
 	"gyre/internal/gosim/program/scenario"
+	"gyre/internal/gosim/program/world"
 	"gyre/internal/shard"
 	"gyre/sim"
 )
@@ -296,8 +297,11 @@ func (t trial) gaps(run string) (all []gap) {
 func (t trial) unsupported(run string) (all []gap) {
 	for _, missing := range t.Missing {
 		_, feature, _ := strings.Cut(missing, ": ") // after the host; see Judge.Missing
-		feature = strings.TrimPrefix(expect.MaskData(t.plan, feature), "not simulated: ")
-		all = append(all, gap{oneWord("unsupported " + feature), run, missing})
+		kind := oneWord("unsupported " + expect.MaskData(t.plan, strings.TrimPrefix(feature, world.NotSimulated)))
+		if strings.HasPrefix(feature, expect.EarlyCertificate) {
+			kind = "unsupported-its-certificate-is-not-valid-yet-write-date-N" // Users have stored it.
+		}
+		all = append(all, gap{kind, run, missing})
 	}
 	return all
 }

@@ -271,3 +271,14 @@ func TestAcceptanceCoversOneAnomaly(t *testing.T) {
 	p.fuzz("known: "+stale, anomalies("stale read"), accept)
 	p.fuzz("new: "+lost+"; known: "+stale, anomalies("stale read", "lost write"))
 }
+
+func TestFaultsWithoutATargetHaveNoVerdict(t *testing.T) {
+	p := newProject(t)
+	p.write("kv.txt", strings.Replace(kvScenario, "settle", "faults cut\nfaults crash on n1\nsettle", 1))
+	sparing := func(hosts ...string) func(*testCampaign) { return func(c *testCampaign) { c.Immune = hosts } }
+	p.fuzz("", sparing("n2"))
+	p.fuzz("problem: no-target", sparing("n1"))
+	p.fuzz("waived no-target", sparing("n1"), accept)
+	p.write("kv.txt", "host n1 runs ./kv\nfaults network\nsettle 1m\nexpect never BAD\n")
+	p.fuzz("waived no-target")
+}

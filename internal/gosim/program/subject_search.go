@@ -78,6 +78,7 @@ func (s *Subject) runWithoutFaults(ctx context.Context) caseResult {
 			s.ops = t.Ops
 			s.addUnjudged(t.Unjudged)
 			s.merge(t.Asserts, t.Missing)
+			s.gaps = append(s.gaps, gapsOfSearch(t.Outcome)...)
 		}
 		// Without a timeline this run is the scenario as written, unless a test waits to be told its operations.
 		if !s.kind().HasTimeline(s.Base) && len(s.ops) == 0 && ctx.Err() == nil {
@@ -90,7 +91,7 @@ func (s *Subject) runWithoutFaults(ctx context.Context) caseResult {
 }
 
 func (s *Subject) runAsWritten(ctx context.Context) caseResult {
-	t := s.tryProvisionally(ctx, s.Base.Clone(), "the scenario as written")
+	t := s.tryProvisionally(ctx, s.Base.Clone(), asWritten)
 	return caseResult{Failures: s.failuresOf(ctx, t), Merge: func(*caseResult) error {
 		if ctx.Err() == nil {
 			s.gaps = append(s.gaps, s.gapsAsWritten(t)...)
@@ -104,10 +105,21 @@ func (s *Subject) runAsWritten(ctx context.Context) caseResult {
 	}}
 }
 
+const asWritten = "the scenario as written"
+
+// gapsOfSearch returns what the scenario asks of a search, and what its run without faults shows to be impossible.
+func gapsOfSearch(baseline *expect.Outcome) (gaps []gap) {
+	for _, o := range baseline.Omissions {
+		if o.Kind == expect.NoTarget || o.Kind == expect.NoVariation {
+			gaps = append(gaps, gap{o.Kind, asWritten, o.Why})
+		}
+	}
+	return gaps
+}
+
 // gapsAsWritten returns the gaps of the run of the scenario as written. Unlike a generated run, it owes all its lines.
 func (s *Subject) gapsAsWritten(t trial) []gap {
-	const run = "the scenario as written"
-	gaps := t.gaps(run)
+	gaps := t.gaps(asWritten)
 	if t.err != nil {
 		return gaps
 	}
@@ -116,7 +128,7 @@ func (s *Subject) gapsAsWritten(t trial) []gap {
 		case o.Kind == expect.Uncompared && base.failed(): // That failure is a finding, which may be accepted.
 		case o.Kind == expect.ShortRun && base.err == nil && !slices.Contains(base.Omissions, o): // Seeds are as long.
 		default:
-			gaps = append(gaps, gap{o.Kind, run, o.Why})
+			gaps = append(gaps, gap{o.Kind, asWritten, o.Why})
 		}
 	}
 	return gaps

@@ -4,6 +4,7 @@ import (
 	"net"
 	"os"
 	"path/filepath"
+	"strings"
 	"testing"
 
 	"gyre/cmd/gyre/internal/command"
@@ -108,4 +109,51 @@ func TestEachMethodIsCalledOrHasNoVerdict(t *testing.T) {
 	m.run(test+"Racy", command.ExitViolated, `These accesses race`, `c\.Raise\(`)
 	m.run(test+"Right", command.ExitOK, `programs of 1 method`, `not called: Skipped`)
 	m.run(test+"Partial", command.ExitInconclusive, `ConcurrentPartial fails: call of Odd$`)
+}
+
+const typesWithoutInstances = `package odd
+
+import (
+	"errors"
+	"sync"
+)
+
+type Good struct{ mu sync.Mutex }
+func (g *Good) Do() { g.mu.Lock(); defer g.mu.Unlock() }
+
+type Refused struct{ mu sync.Mutex }
+func NewRefused() (*Refused, error) { return nil, errors.New("no licence") }
+func (r *Refused) Do() {}
+
+type Hidden struct{ c chan int }
+func newHidden() *Hidden { return &Hidden{make(chan int)} }
+func (h *Hidden) Do() {}
+
+type Broken struct{ mu sync.Mutex }
+func (b *Broken) Do() { panic("always") }
+
+type Uncallable struct{ mu sync.Mutex }
+func (u *Uncallable) Do[T interface{ ~int; error }](T) {}
+
+type Spared struct{ mu sync.Mutex }
+//gyre:skip
+func (s *Spared) Do() {}
+
+// Denied is not safe for concurrent use.
+type Denied struct{ c chan int }
+func (d *Denied) Do() {}
+`
+
+func TestEachConcurrentTypeIsTestedOrHasNoVerdict(t *testing.T) {
+	longtest.BeforeMerge(t, "it builds and runs tests")
+	m := newTestModule(t, map[string]string{"odd/odd.go": typesWithoutInstances, "go.mod": "module shop\n\ngo 1.27\n"})
+	const test = "gyre test -vet=off --types -race=false --seeds 1..5 ./odd "
+	out := m.run(test, command.ExitInconclusive, `ConcurrentRefused constructor: REASON`,
+		`ConcurrentHidden constructor: REASON`, `ConcurrentBroken calls: REASON`, `ConcurrentUncallable methods: REASON`)
+	if n := strings.Count(out, ": REASON"); n != 4 {
+		t.Errorf("%d types need a waiver, want 4:\n%s", n, out)
+	}
+	m.run(test+"-skip 'Refused|Hidden|Broken|Uncallable'", command.ExitOK)
+	m.run(test+"--accept later", command.ExitOK)
+	m.run(test, command.ExitOK, `Not checked, but waived`)
 }

@@ -1,6 +1,7 @@
 package expect
 
 import (
+	"cmp"
 	"regexp"
 	"slices"
 	"strings"
@@ -67,5 +68,5 @@ func identifyingMessage(p *scenario.Plan, v *Violation) string {
 	if exit := v.Exit; exit != nil && exit.Panic == "" && exit.OuterFunc != "" {
 		return exit.Status + ", in " + exit.OuterFunc
 	}
-	return v.Text
+	return cmp.Or(v.Symptom, v.Text)
 }

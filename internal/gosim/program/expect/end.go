@@ -74,7 +74,7 @@ func (j *Judge) RunFinalChecks(hosts Finale) error {
 		return nil
 	}
 	if j.runningTests > 0 && j.Running() {
-		j.violate(scenario.TestPasses, "", "did not exit within "+j.plan.TimeToSettle().String())
+		j.violateByHang(scenario.TestPasses, "", j.plan.TimeToSettle())
 	}
 	for _, h := range j.hosts {
 		// This server failed and has not been restarted since.
@@ -133,7 +133,7 @@ func (j *Judge) runCheckCommand(hosts Finale, name string, e scenario.Expectatio
 		return err
 	}
 	if !h.exited {
-		j.violate(e.String(), h.name, "did not exit within "+j.plan.Settle.String())
+		j.violateByHang(e.String(), h.name, j.plan.Settle)
 	}
 	return nil
 }

@@ -165,7 +165,15 @@ func (j *Judge) violate(property, host, text string, because ...string) {
 
 // violateByExit records that the exit of h's program violates a property.
 func (j *Judge) violateByExit(property string, h *Host, reason *ExitReason, because ...string) {
-	j.Violate(&Violation{Property: property, Host: h.name, Text: reason.String(), Because: because, Exit: reason})
+	j.Violate(&Violation{
+		Property: property, Host: h.name, Text: reason.String(), Symptom: reason.symptom(), Because: because, Exit: reason,
+	})
+}
+
+// violateByHang records that a program which should have exited still runs after some time.
+func (j *Judge) violateByHang(property, host string, waited sim.Duration) {
+	text := "did not exit within " + waited.String()
+	j.Violate(&Violation{Property: property, Host: host, Text: text, Symptom: hangSymptom(waited)})
 }
 
 // Violate adds v, which happens now, to the run's violations and decides whether the run stops. It ignores v if
@@ -179,6 +187,7 @@ func (j *Judge) Violate(v *Violation) {
 	}
 	// The texts may quote a program's output, so make them safe to print.
 	v.At, v.Text, v.Because = j.now(), cli.Printable(v.Text), slices.Clone(v.Because)
+	v.Symptom = cli.Printable(v.Symptom)
 	for i, line := range v.Because {
 		v.Because[i] = cli.Printable(line)
 	}

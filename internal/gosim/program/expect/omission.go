@@ -19,6 +19,10 @@ const (
 	PartialCheck  = "partial-check"  // a model of histories was checked only in part
 	AssertionsOff = "assertions-off" // the program's own assertions are compiled out
 	Uncompared    = "uncompared"     // an operator fails without faults, so its end state has no reference
+
+	// Only a search has these, in its run without faults.
+	NoTarget    = "no-target"    // a fault that the user has asked for has nothing to act on
+	NoVariation = "no-variation" // a vary line generates no workload
 )
 
 // Omit records an omission, unless the outcome has it already.

@@ -98,6 +98,8 @@ type Violation struct {
 	Involved []Moment `json:"-"`
 	// Class names the kind of failure if the property can fail in several ways. It then stands for Text in the symptom.
 	Class string
+	// Symptom stands for Text in the symptom if Text has words of Gyre's. See symptom.go.
+	Symptom string `json:"-"`
 	// Anomaly is like Class, for the properties whose causes had none in earlier releases. It is kept apart, so that the
 	// findings of those releases still match.
 	Anomaly string

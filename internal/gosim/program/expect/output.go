@@ -44,7 +44,7 @@ func (j *Judge) Printed(h *Host, at sim.Time, line string) {
 
 	// If the line complains of a certificate that starts after the simulated date, tell the user which date would do.
 	if validFrom := certStartDate(line); validFrom.After(j.plan.Date) {
-		j.Missing(h, "its certificate is not valid yet: write date "+validFrom.AddDate(0, 0, 1).Format(time.DateOnly))
+		j.Missing(h, EarlyCertificate+validFrom.AddDate(0, 0, 1).Format(time.DateOnly))
 	}
 }
 
@@ -84,6 +84,9 @@ func (j *Judge) recordMatch(e scenario.Expectation, h *Host) {
 	}
 	j.lastMatch[e][h.name] = j.now()
 }
+
+// EarlyCertificate precedes the date that a program needs, in Outcome.Missing.
+const EarlyCertificate = "its certificate is not valid yet: write date "
 
 // Missing records, once, that a program needed something that the simulation does not provide.
 func (j *Judge) Missing(h *Host, what string) {
@@ -130,7 +133,8 @@ func (j *Judge) Asserted(h *Host, line string) {
 	if details := string(record.Assert.Details); details != "" && details != "null" && details != "{}" {
 		what += ": " + details
 	}
-	j.violate(a.String(), h.name, what)
+	symptom := assertionSymptom(a.Kind, a.Place, string(record.Assert.Details))
+	j.Violate(&Violation{Property: a.String(), Host: h.name, Text: what, Symptom: symptom})
 }
 
 // certNotYetValid is what crypto/x509 says of a certificate that begins later than now.
@@ -237,7 +241,10 @@ func (j *Judge) handleTestLine(h *Host, line string) {
 	case logged != nil:
 		h.fatal = logged[1]
 	case strings.HasPrefix(line, "--- SKIP: "):
-		j.violate(scenario.TestPasses, h.name, "the test was skipped: "+h.fatal)
+		j.Violate(&Violation{
+			Property: scenario.TestPasses, Host: h.name, Text: "the test was skipped: " + h.fatal,
+			Symptom: skipSymptom(h.fatal),
+		})
 	case verb == "fault":
 		j.injectTestFault(h, line, rest)
 	case verb == "violated":

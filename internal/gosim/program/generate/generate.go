@@ -187,6 +187,28 @@ func (g *Generator) injectableFaults() (kinds []faultKind) {
 	return kinds
 }
 
+// WithoutTarget returns the scenario's faults lines, and the elements of g.Faults, that name general faults of which
+// none has a possible target.
+func (g *Generator) WithoutTarget() (asked []string) {
+	injectable, general := g.injectableFaults(), scenario.GeneralDirectives[harness.World]()
+	add := func(text string, rule scenario.FaultRule, isOfRule func(faultKind) bool) {
+		for _, directive := range general {
+			if rule.HasKind(directive.Usage) && !slices.ContainsFunc(injectable, isOfRule) {
+				asked = append(asked, text)
+				return
+			}
+		}
+	}
+	for _, rule := range g.Base.FaultRules {
+		add(rule.String(), rule, func(k faultKind) bool { return k.rule.String() == rule.String() })
+	}
+	for _, verb := range g.Faults {
+		rule := scenario.FaultRule{Kinds: []string{verb}}
+		add(verb, rule, func(k faultKind) bool { return rule.HasKind(k.usage) })
+	}
+	return asked
+}
+
 // defaultKinds returns the faults of a scenario without rules: g.Faults, or else the usual ones and those that the
 // scenario itself uses.
 func (g *Generator) defaultKinds() []string {

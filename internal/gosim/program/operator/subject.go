@@ -90,8 +90,7 @@ func (s *Subject) Learn(ctx context.Context, g *generate.Generator, p *scenario.
 	case variations != nil && len(variations.Variations) > 0:
 		s.variations, s.changesChild = variations, childProbe(ctx, p, variations)
 	case s.asksForVariations:
-		o.Unjudged = slices.Insert(o.Unjudged, 0,
-			cli.Remark(cli.NotApplicable, "no workload was generated: the samples fail, or have nothing to vary"))
+		o.Omit(expect.NoVariation, "no workload was generated: the samples fail, or have nothing to vary")
 	}
 	s.sweep = s.arrange()
 	return err

@@ -76,7 +76,7 @@ func (m Message) format(whole bool) string {
 		}
 		return cli.Printable(m.Text)
 	case Missing:
-		return "not simulated: " + cli.Printable(m.Text)
+		return NotSimulated + cli.Printable(m.Text)
 	case Typed:
 		return "typed " + m.Text
 	case Signal:
@@ -189,3 +189,6 @@ func HideTraffic(p *scenario.Plan, words trace.Words[Message]) trace.Words[Messa
 	}
 	return words
 }
+
+// NotSimulated precedes the name of the feature in the text of a Missing message.
+const NotSimulated = "not simulated: "
