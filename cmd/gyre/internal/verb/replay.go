@@ -32,9 +32,9 @@ failing, or new. With --known, a finding of real programs is new unless those di
 A file of the model of OpenZiti is a regression test or a recording; - is standard input. corpus/README.md says when
 each of them passes.
 
-A recording shows a known bug, and its scenario must still violate its property. Replay also reports a changed trace or
-changed evidence, and shows the first trace line that differs. --update accepts such changes, but never weaker evidence
-or a property that now holds. What else its scenario violates now is a finding of its own.
+A recording shows a known bug, and passes if its seed or a nearby one shows its violation. Otherwise it has no verdict,
+and replay shows the first trace line that differs. --update saves the present run, also one with another cause or
+stronger evidence, but never weaker evidence or a property that now holds.
 
 With --known, a finding is new unless those corpora have its cause, it is known in a search (see
 docs/openziti/verdicts.md), or it is accepted. Use this to combine findings from several machines. --accept writes a
@@ -44,7 +44,7 @@ saved. It is new until its scenarios are within the baseline of --known again.
 If the scenario language has changed and a line is no longer valid, replay names it and runs the lines before it.
 
 Exit codes: 0 every failure is excused or as recorded; 1 one is not; 2 bad usage, or an unreadable file;
-3 inconclusive (a limit was reached); 4 internal error; 130 interrupted.`,
+3 inconclusive (a limit was reached, or a recording is not reproduced); 4 internal error; 130 interrupted.`,
 		Example: `  gyre replay                       # all saved failures in corpus/
   gyre replay ./...                 # those of your tests and programs
   gyre replay FILE -v               # one of them, with more detail

@@ -57,7 +57,7 @@ func TestResumeFromLegacyJournal(t *testing.T) {
 	}
 }
 
-func TestResumeReportsFindingThatIsFixed(t *testing.T) {
+func TestResumeNeverCallsARecordingFixed(t *testing.T) {
 	c := config(t, "ziti-1.0.0", 1)
 	c.Corpus, c.Strategy = t.TempDir(), "uniform"
 	c.runPlan = func(p *plan.Plan, o play.Options) (*play.Outcome, error) {
@@ -70,7 +70,7 @@ func TestResumeReportsFindingThatIsFixed(t *testing.T) {
 	write(t, c.Corpus, filepath.Base(first.File), first.Entry.String())
 	c.Resume, c.runPlan = true, nil
 	r := run(t, c)
-	if f := r.Lookup(first.Cause()); f.State != finding.Fixed || r.News() != len(r.Findings)-1 {
+	if f := r.Lookup(first.Cause()); f.State != finding.Stale || len(r.Verdict.Problems) != 1 {
 		t.Errorf("it is %q, and %d of %d findings are new", f.State, r.News(), len(r.Findings))
 	}
 }

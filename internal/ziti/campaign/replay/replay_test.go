@@ -237,7 +237,7 @@ func TestNearbySeedShowsTheBugOfARecording(t *testing.T) {
 }
 
 func TestRegressionTestFailsWhileOnlyADistantSeedShowsItsBug(t *testing.T) {
-	e, err := corpus.Read("../../../../corpus/ziti-2.1.0+B20-no-orphan-left-behind.trace")
+	e, err := corpus.Read("../../../../corpus/ziti-2.1.0+B45-no-missing-no-goodbye.trace")
 	check.Must(t, err)
 	e.Version, e.Algorithm, e.Bugs = corpusfile.TestVersion, "ziti-2.1.0", ""
 	path := filepath.Join(t.TempDir(), "a.trace")
@@ -246,7 +246,8 @@ func TestRegressionTestFailsWhileOnlyADistantSeedShowsItsBug(t *testing.T) {
 		if p.Seed < e.Plan.Seed+40 {
 			return play.Run(p, o)
 		}
-		return plantest.WithHiddenBugs(model.BugsOf(model.B20))(p, o)
+		o.NoDigest = false // Otherwise the explanation would repeat the run for its hash, without the bug.
+		return plantest.WithHiddenBugs(model.BugsOf(model.B45))(p, o)
 	}})
 	if r.Failure == nil || !r.Finding.Fails {
 		t.Errorf("%s: %q", r.Status, r.Text)
