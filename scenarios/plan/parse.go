@@ -116,6 +116,8 @@ type parser struct {
 	fences      map[int]int    // the line of the ---- of each expect line that has one
 	services    int            // declared so far
 	writes      int            // writes of the operator so far
+	terminators int            // that routers and programs should have after the lines so far
+	hosted      map[hosted]int // those of the routers; nil until a step changes them
 	repetitions []Directive    // of the steps that repeat, after their first time
 	errs        []error
 	// abort stops parsing, because the remaining lines would only cause follow-up errors.

@@ -98,7 +98,7 @@ func (p *parser) readService(args []string) {
 	}
 	service.Terminators = p.parseCount("service", "terminators", options["terminators"], bounds{1, harness.CountMax})
 	p.plan.Services = append(p.plan.Services, service)
-	p.checkTerminatorLimit("service")
+	p.countServices("service")
 }
 
 // readServices parses the arguments of "services N on ROUTERS [each=N] [terminators=N]" and declares the services
@@ -122,7 +122,7 @@ func (p *parser) readServices(args []string) {
 	for _, name := range line.Names() {
 		p.declareService("services", name)
 	}
-	p.checkTerminatorLimit("services")
+	p.countServices("services")
 }
 
 // declareService registers a new service name, and records an error if it is malformed, a duplicate, or one too
@@ -142,15 +142,6 @@ func (p *parser) declareService(verb, name string) {
 
 // isDeclared reports whether an earlier line has declared a service.
 func (p *parser) isDeclared(service string) bool { return p.seen["service "+service] != 0 }
-
-// checkTerminatorLimit records an error if the header so far asks for more than hostedMax terminators.
-func (p *parser) checkTerminatorLimit(verb string) {
-	n := 0
-	p.plan.EachHosted(func(_ string, _ sim.NodeID, count int) { n += count })
-	if n > hostedMax {
-		p.errorf(verb, "%d terminators are too many (at most %d)", n, hostedMax)
-	}
-}
 
 // maxServiceName is the length in bytes of the longest name of a service, which is often a DNS name.
 const maxServiceName = 253

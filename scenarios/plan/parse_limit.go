@@ -9,7 +9,7 @@ import (
 )
 
 // checkWorkLimits bounds the work that a directive can cause, so that a short file cannot ask for an endless run.
-// It limits the directive's repetitions, the terminators that it creates, and the policy writes of the whole
+// It limits the directive's repetitions, the terminators that exist after it, and the policy writes of the whole
 // timeline.
 func (p *parser) checkWorkLimits(d *Directive, usage harness.Usage) {
 	repetitions := int64(1)
@@ -25,15 +25,59 @@ func (p *parser) checkWorkLimits(d *Directive, usage harness.Usage) {
 	if !writesPolicies {
 		return
 	}
-	// Count is the number of terminators for each node and service.
-	if n := requests * d.Count; n > hostedMax && usage.Has("terminators=") {
-		p.errorf(d.Verb, "%d terminators are too many (at most %d)", n, hostedMax)
-		return
-	}
 	before := p.writes
 	p.writes += requests * int(repetitions)
-	if before <= writesMax && p.writes > writesMax { // report it once
+	switch {
+	case before > writesMax: // It has been reported.
+	case p.writes > writesMax:
 		p.errorf(d.Verb, "the timeline now has %d policy changes, which is too many (at most %d)", p.writes, writesMax)
+	case usage.Has("terminators="), d.Verb == "toggle":
+		p.countStep(d, max(1, d.Count))
+	case d.Verb == "retire", d.Verb == "unbind":
+		p.countStep(d, 0)
+	}
+}
+
+// hosted is a service on a router.
+type hosted struct {
+	service string
+	router  sim.NodeID
+}
+
+// countServices counts the terminators of the last line of services.
+func (p *parser) countServices(verb string) {
+	last, n := *p.plan, 0
+	last.Services = last.Services[len(last.Services)-1:]
+	last.EachHosted(func(_ string, _ sim.NodeID, count int) { n += count })
+	p.addTerminators(verb, n)
+}
+
+// countStep counts a step after which each of its routers has count terminators for each of its services. The policies
+// of a program do not change how many it has at most.
+func (p *parser) countStep(d *Directive, count int) {
+	if p.hosted == nil && p.terminators > hostedMax { // The header has been refused, and may be huge.
+		return
+	}
+	if p.hosted == nil {
+		p.hosted = map[hosted]int{}
+		p.plan.EachHosted(func(service string, router sim.NodeID, n int) { p.hosted[hosted{service, router}] = n })
+	}
+	routers, added := slices.DeleteFunc(p.plan.Resolve(d.Nodes, noLeader), p.plan.IsSDK), 0
+	for _, service := range p.plan.ServicesOf(d.Service) {
+		for _, router := range routers {
+			added += count - p.hosted[hosted{service, router}]
+			p.hosted[hosted{service, router}] = count
+		}
+	}
+	p.addTerminators(d.Verb, added)
+}
+
+// addTerminators adds n, which may be negative, and records an error at the line that passes the limit.
+func (p *parser) addTerminators(verb string, n int) {
+	before := p.terminators
+	p.terminators += n
+	if before <= hostedMax && p.terminators > hostedMax {
+		p.errorf(verb, "%d terminators are too many (at most %d)", p.terminators, hostedMax)
 	}
 }
 

@@ -1,6 +1,7 @@
 package plan_test
 
 import (
+	"fmt"
 	"strings"
 	"testing"
 
@@ -85,7 +86,7 @@ func TestParseErrorSaysWhereAndHowToFix(t *testing.T) {
 		{head + "services 4000 on rtr1\n1m toggle services on rtr1 every=1s until=2m\nsettle 1m",
 			"bad.txt:6: toggle: the timeline now has 244000 policy changes, which is too many (at most 200000)"},
 		{head + "services 11 on rtr1\n1m host services on rtr1 terminators=10000\nsettle 1m",
-			"bad.txt:6: host: 110000 terminators are too many (at most 100000)"},
+			"bad.txt:6: host: 110001 terminators are too many (at most 100000)"},
 		{head + "5s slow ctl1->rtr1 by=1s of=2\nsettle 1m", `slow: unknown option "of" (have by, for)`},
 		{head + "5s slow ctl1->rtr1 by=1s by=2s\nsettle 1m", "slow: by is given twice"},
 		{head + "5s slow ctl1->rtr1 by=\nsettle 1m", "slow: by= has no value"},
@@ -282,6 +283,34 @@ func TestParseToleratesPastedText(t *testing.T) {
 			t.Errorf("%s: %v", name, err)
 		} else if have.String() != want.String() {
 			t.Errorf("%s:\n%s", name, have)
+		}
+	}
+}
+
+func TestEveryTerminatorCountsAgainstTheLimit(t *testing.T) {
+	for _, c := range []struct {
+		lines string
+		over  int // how many terminators the error names; 0 if there is none
+	}{
+		{"sdk app via routers x=5000 max=20", 0},
+		{"sdk app via routers x=5001 max=20", 100_020},
+		{"sdk app via routers x=7500", 0},
+		{"sdk app via rtr1,rtr2 x=7500 max=40", 0},
+		{"sdk app via routers x=7500 client=zrok-0.4.0", 300_000},
+		{"sdk app via routers x=3000 max=20\nsdk web via routers x=3000 max=20", 120_000},
+		{"services 2500 on routers\nsdk app via routers", 100_003},
+		{"sdk app via routers\nservices 2500 on routers", 100_003},
+		{"sdk app via routers x=5000 max=20\n1m host web on rtr1", 100_001},
+		{"sdk app via routers x=5000 max=20\n1m host app on sdks", 0},
+		{"services 3000 on rtr1\n1m host services on routers", 120_000},
+		{"services 3000 on rtr1\n1m toggle services on routers every=1h until=2m", 120_000},
+		{"services 2500 on routers\n1m host services on rtr1", 0},
+		{"services 2500 on routers\n1m retire svc1 on rtr1\n2m host web on rtr1", 0},
+	} {
+		_, err := plan.Parse("s.txt", "cluster controllers=3 routers=40\n"+c.lines+"\nsettle 1m")
+		want := fmt.Sprintf(" %d terminators are too many", c.over)
+		if (err == nil) != (c.over == 0) || err != nil && !strings.Contains(err.Error(), want) {
+			t.Errorf("%s\nhas the error %v, want%s", c.lines, err, want)
 		}
 	}
 }

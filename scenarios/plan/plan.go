@@ -14,7 +14,7 @@ const (
 	ControllersMax = 9                   // controllers and spares together
 	routersMax     = 1000                // routers
 	servicesMax    = 5000                // services
-	hostedMax      = 100_000             // terminators of the header, or of one directive
+	hostedMax      = 100_000             // terminators of routers and programs at any one time
 	turnsMax       = 10_000              // repetitions of one directive
 	writesMax      = 200_000             // writes of the operator in the whole timeline
 	linesMax       = 20_000              // lines of a scenario

@@ -119,8 +119,10 @@ func (p *parser) readSDK(args []string) {
 		return
 	}
 	line.Client = options["client"]
+	client := model.Client{Max: model.MaxTerminators}
 	if line.Client != "" {
-		if _, err := model.ParseClient(line.Client); err != nil {
+		var err error
+		if client, err = model.ParseClient(line.Client); err != nil {
 			p.errorf("sdk", "client: %v", err)
 			return
 		}
@@ -132,7 +134,9 @@ func (p *parser) readSDK(args []string) {
 	p.plan.SDKs = append(p.plan.SDKs, line)
 	if n := p.plan.SDKCount(); n > sdksMax {
 		p.errorf("sdk", "%d processes are too many (at most %d)", n, sdksMax)
+		return
 	}
+	p.addTerminators("sdk", line.Number()*min(client.MaxRouters(line.Max), len(p.plan.Resolve(line.Via, noLeader))))
 }
 
 // format returns the canonical sdk line, omitting options that have their default value.
