@@ -48,6 +48,7 @@ type eventLog struct {
 	until   sim.Time         // later events are ignored
 	sign    string           // of the failure
 	overdue *verdict.Verdict // nil unless a terminator or its place has missed a deadline
+	named   model.TermID     // the terminator that the violation names, or 0
 
 	// The log for a user's check has every event in all, and none in cluster or byPlace.
 	isOfCheck bool
@@ -87,7 +88,7 @@ const maxMentions = 500_000
 // Restart implements play.Restarter.
 func (l *eventLog) Restart() {
 	*l = eventLog{
-		names: l.names, until: l.until, sign: l.sign, overdue: l.overdue, isOfCheck: l.isOfCheck,
+		names: l.names, until: l.until, sign: l.sign, overdue: l.overdue, named: l.named, isOfCheck: l.isOfCheck,
 		byPlace: map[place][]event{}, places: map[model.TermID]place{},
 		indexes: map[model.TermID]uint16{}, peers: map[connEnd]sim.NodeID{},
 		refusals: map[refusal]model.Code{}, programLog: newProgramLog(), deleteLog: newDeleteLog(),
@@ -462,7 +463,7 @@ func (l *eventLog) eventsOf(subject verdict.Subject, isAboutRequests bool) (summ
 func (l *eventLog) ofWrongTerminators(events []event) []event {
 	v := l.overdue
 	if v == nil {
-		return events
+		return l.ofNamedTerminator(events)
 	}
 	hasIndex := func(id model.TermID) bool { return l.indexes[id] == v.Subject.Index }
 	for _, isWrong := range []func(model.TermID) bool{
@@ -477,10 +478,28 @@ func (l *eventLog) ofWrongTerminators(events []event) []event {
 	return events
 }
 
+// ofNamedTerminator keeps the events of the terminator that the violation names, and those of the earlier ids that its
+// host has had for it. Other programs, and other terminators of a router, may have the same place.
+func (l *eventLog) ofNamedTerminator(events []event) (kept []event) {
+	last := lastIndex(events, func(e event) bool { return e.term == l.named })
+	if l.named == 0 || last < 0 {
+		return events
+	}
+	for i, e := range events {
+		if e.term == 0 || i <= last && l.indexes[e.term] == l.indexes[l.named] {
+			kept = append(kept, e)
+		}
+	}
+	return kept
+}
+
 // placeOf returns the place of a subject. If that is not known, it guesses: the busiest place for a failure that is
 // about requests, and otherwise the last to change.
 func (l *eventLog) placeOf(subject verdict.Subject, isAboutRequests bool) place {
 	if p := (place{router: subject.Router, service: subject.Service}); len(l.byPlace[p]) > 0 || l.listeners[p] != nil {
+		return p
+	}
+	if p, ok := l.places[l.named]; ok {
 		return p
 	}
 	if !isAboutRequests && l.latest != (place{}) {

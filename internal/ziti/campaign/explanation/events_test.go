@@ -1,6 +1,7 @@
 package explanation
 
 import (
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -8,6 +9,7 @@ import (
 	"gyre/checker/verdict"
 	"gyre/internal/ziti/testkit/plantest"
 	"gyre/model"
+	"gyre/scenarios/play"
 	"gyre/sim"
 )
 
@@ -51,6 +53,37 @@ func TestOnlyADeleteIsToldAndCountedAsOne(t *testing.T) {
 		}
 		if len(log.reasons) != step.deletes {
 			t.Errorf("after the %s it has counted %d deletes, want %d", step.text, len(log.reasons), step.deletes)
+		}
+	}
+}
+
+func TestEventsAreThoseOfTheTerminatorThatTheViolationNames(t *testing.T) {
+	ids := regexp.MustCompile(`rtr1#\w+`)
+	for _, c := range []struct{ algorithm, property, lines string }{
+		{"ziti-2.1.0", "same-values", "sdk web via rtr1 x=10\n10m rekey sdk2"},
+		{"ziti-2.1.0", "same-values", "sdk web via rtr1 x=10\nservice mail on rtr1\n10m rekey sdk5\n11m rebind sdk7"},
+		{"ziti-2.1.0", "no-missing", "sdk web via rtr1 x=10\n10m delete web on rtr1"},
+		{"1.2.2", "no-spin", "service web on rtr1 terminators=4\nset latency=50ms\nlink rtr1<->ctl1 latency=1ms\n1m restart rtr1"},
+	} {
+		violations := 0
+		for seed := sim.Seed(1); seed <= 10 && violations == 0; seed++ {
+			p := plantest.Parse(t, "cluster controllers=3 routers=1\n"+c.lines+"\nsettle 20m")
+			o := plantest.Play(t, p, c.algorithm, play.Options{Seed: &seed, StopAt: "no-spin"})
+			if !o.Breaks(c.property) {
+				continue
+			}
+			violations++
+			named := o.Names.Name(model.ClassTerm, uint64(o.Report.Verdict(c.property).Subject.Term))
+			var told []string
+			for _, step := range Events(o, c.property).Steps {
+				told = append(told, ids.FindAllString(step.Text, -1)...)
+			}
+			if !slices.Equal(slices.Compact(told), []string{named}) {
+				t.Errorf("%s\nviolates %s for %s, and the events are about %v", c.lines, c.property, named, told)
+			}
+		}
+		if violations == 0 {
+			t.Errorf("%s\nnever violates %s", c.lines, c.property)
 		}
 	}
 }

@@ -122,6 +122,9 @@ func (f *Failure) watch() timeline {
 	subject := f.Subject
 	if v := o.Report.Verdict(f.Sign); v.Status == verdict.Violated {
 		subject = v.Subject
+		if f.Sign != unreachable { // Any terminator of the service would have done.
+			log.named = cmp.Or(v.Subject.Term, v.Evidence.Term)
+		}
 		if v.Evidence.Kind == verdict.AtEnd {
 			log.overdue = &v
 		}
