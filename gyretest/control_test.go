@@ -126,3 +126,36 @@ func TestOnlyTheReleasesRegistryGetsUpdatesOfValues(t *testing.T) {
 		}
 	}
 }
+
+func TestRegistryOwesAVerdictUnlessNoRepairIsPossible(t *testing.T) {
+	const head = "cluster controllers=3 routers=1\nservice web on rtr1\n"
+	s, err := newHostingSearch(Hosting{}, func(r model.Release, env hosting.Env) hosting.Registry {
+		return &slowStarter{Registry: hosting.New(r, struct{ hosting.Env }{env}), env: env, wait: 10 * sim.Minute}
+	})
+	if err != nil {
+		t.Fatal(err)
+	}
+	for steps, isOwed := range map[string]bool{
+		"1m restart rtr1\nsettle 8m": true,
+		"1m disconnect rtr1->ctl2\n1m disconnect rtr1->ctl3\n70s leave ctl1\n2m restart rtr1\nsettle 45m": false,
+	} {
+		unknown := 0
+		for seed := sim.Seed(1); seed <= 5; seed++ {
+			p, err := plan.Parse("unknown", head+steps)
+			if err != nil {
+				t.Fatal(err)
+			}
+			p.Seed = seed
+			r, err := s.review(p)
+			if err != nil {
+				t.Fatal(err)
+			}
+			if unknown += len(r.Open); len(r.Open) > 0 && len(r.Owed()) > 0 != isOwed {
+				t.Errorf("%s\nleaves %d verdicts open with seed %d, and owes %d", steps, len(r.Open), seed, len(r.Owed()))
+			}
+		}
+		if unknown == 0 {
+			t.Errorf("%s\nhas all its verdicts", steps)
+		}
+	}
+}

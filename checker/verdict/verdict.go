@@ -60,6 +60,9 @@ type Verdict struct {
 
 	// NoQuorum is set if the status is Unknown because a deadline was missed while the cluster could write nothing.
 	NoQuorum bool
+	// NotOwed is set if the status is Unknown because the cluster, or the channels of a router, allowed no repair at the
+	// end. More time would not help.
+	NotOwed bool `json:"-"`
 
 	// The cause of a violation. Package explain fills this in from a recording of the run, and adds to Text.
 	Step    uint64   // the step that violated the property; of a deadline: the last step that mattered; 0 if there is none

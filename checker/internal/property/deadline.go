@@ -82,7 +82,7 @@ func (r *Run) OpenVerdict(e *End, lapses []liveness.Lapse, text string) verdict.
 	if len(lapses) == 0 || slices.ContainsFunc(lapses, isRunning) || r.Calm() < e.Bound.Length {
 		return r.TooShortVerdict(e, text)
 	}
-	v := verdict.Verdict{Status: verdict.Unknown, NoQuorum: lapses[0].Excuse.OfCluster, Text: text}
+	v := verdict.Verdict{Status: verdict.Unknown, NoQuorum: lapses[0].Excuse.OfCluster, NotOwed: true, Text: text}
 	if leader := r.View.Leader(); v.NoQuorum && leader.Node == 0 {
 		v.Text = fmt.Sprintf("nobody has led for the last %s, since %s, so nothing could be written",
 			phrase.Span(r.Now().Sub(leader.Lost)), phrase.Time(leader.Lost))

@@ -120,6 +120,13 @@ func suspectsFor(p *plan.Plan, property string) (list []suspect) {
 	return list
 }
 
+// CanBreak reports whether a bug is documented to violate a property.
+func CanBreak(bug, property string) bool {
+	return slices.ContainsFunc(suspects, func(s suspect) bool {
+		return s.id.String() == bug && slices.Contains(strings.Fields(s.breaks), property)
+	})
+}
+
 // broaderFix returns the fix that avoids the situation in which that of s would act, or else that of s.
 func (s suspect) broaderFix() model.Switches {
 	return model.SwitchesOf(cmp.Or(map[model.Suspect]model.Suspect{12: 3, 19: 54, 33: 54, 57: 4, 79: 4}[s.id], s.id))

@@ -146,6 +146,28 @@ func Violations(
 	return explained.Outcome, all
 }
 
+// OfBugs returns a violation for each of some documented bugs if their fixes act and together make a property hold, or
+// else nil. Unlike Violations, it does not ask whether other fixes would do that too.
+func OfBugs(failed *play.Outcome, property string, bugs []string, trials *trial.Budget, proof Proof) (all []Violation) {
+	var fixes, followUps model.Switches
+	for _, s := range suspects {
+		if slices.Contains(bugs, s.id.String()) {
+			fixes, followUps = fixes.With(s.id), followUps.Union(s.followUps())
+			v := Violation{Algorithm: failed.Algorithm.Name, Property: property, Version: failed.Algorithm.Version}
+			v.Bug, v.Rung = s.id.String(), failed.Report.Verdict(property).Rung.String()
+			all = append(all, v)
+		}
+	}
+	e, r := newExperiment(failed, trials, proof), removal{switches: fixes.Union(followUps)}
+	if all == nil || !e.holds(property, r, proof.Effort) || trials.Exhausted() {
+		return nil
+	}
+	if o := e.trial(property, r, 0, 0); o == nil || !fixes.Minus(o.Acted).Empty() {
+		return nil
+	}
+	return all
+}
+
 // Bugs returns the names of the bugs behind the violations of a run. Unlike Violations, it explains nothing.
 func Bugs(failed *play.Outcome, run trial.RunFunc) (names []string) {
 	e := newExperiment(failed, trial.NewBudget(failed, run), ForLabel)

@@ -2,6 +2,7 @@ package judge
 
 import (
 	"fmt"
+	"slices"
 
 	"gyre/checker/verdict"
 	"gyre/internal/ziti/campaign/attribution"
@@ -89,14 +90,36 @@ func (c *control) documentedBugs(property string) []attribution.Violation {
 		b := verdict.Bucket{Algorithm: c.Outcome.Algorithm.Name, Property: property}
 		return []attribution.Violation{{Bucket: b, Bug: forgottenIDs}}
 	}
-	excusesAnyBug := isShared || c.isBeyondRegistry(property)
-	if !excusesAnyBug && !c.controlEscapesDelete(property) {
+	if isShared || c.isBeyondRegistry(property) {
+		_, bugs := attribution.Violations(c.Outcome, []string{property}, c.trials, c.proofFor)
+		if !slices.ContainsFunc(bugs, func(v attribution.Violation) bool { return !v.IsDocumented() }) {
+			return bugs
+		}
+	} else if c.controlEscapesDelete(property) && attribution.CanBreak(untoldDelete, property) {
+		// The fixes of other bugs may remove it too, and must not take its name.
+		return c.ifFixesRemove(property, untoldDelete)
+	}
+	return c.ifFixesRemove(property, c.bugsBehindRetries(property)...)
+}
+
+// ifFixesRemove returns a violation for each of some documented bugs if their fixes make a property hold, or else nil.
+func (c *control) ifFixesRemove(property string, bugs ...string) []attribution.Violation {
+	return attribution.OfBugs(c.Outcome, property, bugs, c.trials, c.proofFor(property))
+}
+
+// bugsBehindRetries returns the documented bugs that prevent a repair at the router of a late or unanswered request. A
+// registry has to repeat such a request for ever. It is still an excess to do that without a pause.
+func (c *control) bugsBehindRetries(property string) (bugs []string) {
+	if property != "no-storm" && property != "no-stuck" {
 		return nil
 	}
-	_, bugs := attribution.Violations(c.Outcome, []string{property}, c.trials, c.proofFor)
-	for _, v := range bugs {
-		if !v.IsDocumented() || !excusesAnyBug && v.Bug != untoldDelete {
-			return nil
+	retried := c.Outcome.Report.Verdict(property).Subject
+	for _, repair := range []string{"no-missing", "no-orphan"} {
+		s := c.Outcome.Report.Verdict(repair).Subject
+		if c.Outcome.Breaks(repair) && s.Router == retried.Router {
+			for _, v := range c.documentedBugs(repair) {
+				bugs = append(bugs, v.Bug)
+			}
 		}
 	}
 	return bugs
@@ -122,7 +145,8 @@ func (c *control) controlEscapesDelete(property string) bool {
 // replaced. The fix of that bug needs the help of the registry, so a trial may not show it for a custom one.
 //
 // The lookup counts a row twice if the controllers are late with their delete, which no registry can hasten. It misses
-// a row if the registry is late with its create, so that is excused only if the control fails too.
+// a row if the create is late. If the registry has not asked for it before the old row went, that is excused only if
+// the control fails too.
 func (c *control) seesChangeOfIDs(property string, isShared bool) bool {
 	if property != "linearizable" || c.Outcome.Report.IllegalLifeCycle {
 		return false

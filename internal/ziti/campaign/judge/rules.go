@@ -111,9 +111,9 @@ var openRules = []struct {
 	{"no-quorum", every &^ (Run | Compare), func(_ *Decision, o Open) bool {
 		return o.Verdict != nil && o.Verdict.NoQuorum
 	}},
-	// A search only counts such runs, unless it has no others.
+	// A search only counts such runs, unless it has no others. But a user's registry owes each repair that it can make.
 	{Sample, Search, func(d *Decision, o Open) bool {
-		return o.IsExperiment || o.Verdict != nil && !o.IsCheck && d.control == nil
+		return o.IsExperiment || o.Verdict != nil && !o.IsCheck && (d.control == nil || d.isNotOwed(o.Verdict))
 	}},
 }
 
@@ -164,6 +164,18 @@ func (d *Decision) dependsOnGap(v attribution.Violation) bool {
 		return false
 	}
 	return doubt.Status(new(d.Outcome.Report.Verdict(v.Property)), d.Gaps()) == verdict.Unknown
+}
+
+// isNotOwed reports whether a verdict is unknown for a reason other than the user's registry: no repair was possible,
+// or the release's own registry has no verdict either.
+func (d *Decision) isNotOwed(v *verdict.Verdict) bool {
+	if v.Status != verdict.Unknown {
+		return false
+	}
+	// A registry has to repeat its requests while no repair is possible, so it cannot fall silent either.
+	prevents := func(other verdict.Verdict) bool { return other.NotOwed }
+	return v.NotOwed || v.Property == "no-storm" && slices.ContainsFunc(d.Outcome.Report.Verdicts, prevents) ||
+		d.control.run(0).Outcome.Report.Verdict(v.Property).Status == verdict.Unknown
 }
 
 func (d *Decision) isLikeRelease(v attribution.Violation) bool {

@@ -4,6 +4,7 @@ package repeats
 
 import (
 	"maps"
+	"slices"
 
 	"gyre/checker/verdict"
 	"gyre/model"
@@ -55,7 +56,8 @@ type Counter struct {
 	hasRow            map[model.TermID]bool        // the log has its create, and no delete
 	cameBesideOldRow  map[model.TermID]bool
 	wentAsOldRow      map[model.TermID]bool
-	lives             map[sim.NodeID]uint32 // how often each host has started
+	lives             map[sim.NodeID]uint32     // how often each host has started
+	leaders           map[sim.NodeID]sim.NodeID // that each router follows
 
 	// unnoticed has the rows that the operator has deleted since their registry last had a reason to have them confirmed.
 	// It is nil without Watch.
@@ -94,6 +96,9 @@ type history struct {
 	last              sim.Time // of the latest request or answer
 	wasBusy           bool     // that was an answer which asks for a prompt retry
 	confirmed, prompt int
+	// unconfirmed has the requests since the last confirmation that was counted. A registry has to repeat a request until
+	// it is confirmed, so the late answers to all its copies count as one.
+	unconfirmed []uint64
 }
 
 // NewCounter returns a counter that has seen nothing.
@@ -103,13 +108,15 @@ func NewCounter() *Counter {
 		changes: map[hosted]int{}, closed: map[model.TermID]bool{}, deletesByOperator: map[deletion]model.State{},
 		lives: map[sim.NodeID]uint32{}, hasRow: map[model.TermID]bool{}, states: map[model.TermID]model.State{},
 		cameBesideOldRow: map[model.TermID]bool{}, wentAsOldRow: map[model.TermID]bool{},
+		leaders: map[sim.NodeID]sim.NodeID{},
 	}
 }
 
 // Most returns the highest count of an excess for any terminator.
 func (c *Counter) Most(kind Excess) int { return c.most[kind] }
 
-// CameBesideOldRow reports whether a subject's row came while one of an earlier process had its place.
+// CameBesideOldRow reports whether a subject's row came, or was asked for, while one of an earlier process had its
+// place. For such an earlier row, it reports whether its successor had been asked for when it went.
 func (c *Counter) CameBesideOldRow(s verdict.Subject) bool { return c.isMarked(c.cameBesideOldRow, s) }
 
 // WentAsOldRow reports whether a subject's row went after its router had restarted.
@@ -148,9 +155,10 @@ func (w watcher) Host(key hosting.Key) {
 	w.Registry.Host(key)
 }
 
-// CtrlEvent is a reason to have all rows confirmed, with the exception that the contract of a registry makes.
+// CtrlEvent is a reason to have all rows confirmed, with the exception that the contract of a registry makes. It must
+// not call Env.ModelController, which may draw a random number and so change the run.
 func (w watcher) CtrlEvent(event hosting.Event, ctrl sim.NodeID) {
-	if event == hosting.LeaderChanged || !w.env.LeaderConnected() || ctrl == w.env.ModelController() {
+	if event == hosting.LeaderChanged || !w.env.LeaderConnected() || ctrl == w.counter.leaders[w.env.Self()] {
 		w.counter.notice(func(h hosted) bool { return h.router == w.env.Self() })
 	}
 	w.Registry.CtrlEvent(event, ctrl)
@@ -192,7 +200,8 @@ func (c *Counter) Input(s sim.Stamp, in *sim.Input[model.Msg]) {
 	for _, id := range termsOf(m) {
 		if h := c.requests[request{id, m.Kind == model.RemoveReply}]; h != nil {
 			h.last, h.wasBusy = s.At, m.Code == model.Busy
-			if m.Code == model.OK {
+			if m.Code == model.OK && slices.Contains(h.unconfirmed, m.Req) {
+				h.unconfirmed = h.unconfirmed[:0]
 				c.count(kind, &h.confirmed)
 			}
 		}
@@ -204,6 +213,9 @@ func (c *Counter) Effect(s sim.Stamp, e *sim.Effect[model.Msg]) {
 	m := &e.Msg
 	if e.Kind == sim.Note && m.Kind == model.NoteDesired {
 		c.changes[hosted{s.Node, m.Service}]++
+	}
+	if e.Kind == sim.Note && m.Kind == model.NoteFollows {
+		c.leaders[s.Node] = m.Peer
 	}
 	if e.Kind == sim.Note && m.Kind == model.NoteState {
 		c.states[m.Term] = m.State
@@ -235,14 +247,18 @@ func (c *Counter) Effect(s sim.Stamp, e *sim.Effect[model.Msg]) {
 		case !h.wasBusy && s.At.Sub(h.last) < pause:
 			c.count(kind, &h.prompt)
 		}
-		h.last, h.wasBusy = s.At, false
+		h.last, h.wasBusy, h.unconfirmed = s.At, false, append(h.unconfirmed, m.Req)
 	}
 }
 
 // noteCreate starts the counts of an id again if its service has changed or the router has closed it, since a registry
 // may use the same id each time that it hosts a service.
 func (c *Counter) noteCreate(id model.TermID, p place) {
-	if last, ok := c.places[id]; ok && (last.changes != c.changes[p.hosted] || c.closed[id]) {
+	last, ok := c.places[id]
+	if !ok && c.lives[p.router] > 1 && c.hasOldRow(p.hosted) {
+		c.cameBesideOldRow[id] = true
+	}
+	if ok && (last.changes != c.changes[p.hosted] || c.closed[id]) {
 		delete(c.closed, id)
 		delete(c.requests, request{id, false})
 		delete(c.requests, request{id, true})
@@ -276,7 +292,9 @@ func (c *Counter) noteApplied(m *model.Msg) {
 	}
 	if _, isKnown := c.hasRow[e.Term]; !isKnown { // Each controller applies the create, some of them late.
 		p, ok := c.places[e.Term]
-		c.cameBesideOldRow[e.Term] = ok && c.lives[p.router] > 1 && !c.isOld(p) && c.hasOldRow(p.hosted)
+		if ok && c.lives[p.router] > 1 && !c.isOld(p) && c.hasOldRow(p.hosted) {
+			c.cameBesideOldRow[e.Term] = true
+		}
 		c.hasRow[e.Term] = true
 	}
 	if e.Verb != model.DeleteTerms {
@@ -285,6 +303,7 @@ func (c *Counter) noteApplied(m *model.Msg) {
 	for _, id := range e.Terms {
 		if c.hasRow[id] && c.isOld(c.places[id]) {
 			c.wentAsOldRow[id] = true
+			c.cameBesideOldRow[id] = c.cameBesideOldRow[id] || c.hasPresentRequest(c.places[id].place)
 		}
 		c.hasRow[id] = false
 		if _, isKnown := c.deletesByOperator[deletion{m.Index, id}]; !isKnown && e.Origin == model.ByOperator {
@@ -302,6 +321,16 @@ func (c *Counter) isOld(request creation) bool { return request.life < c.lives[r
 // HasRowOfEarlierProcess reports whether a row remains whose router has restarted since it last asked for it.
 func (c *Counter) HasRowOfEarlierProcess(s verdict.Subject) bool {
 	return c.hasOldRow(hosted{s.Router, s.Service})
+}
+
+// hasPresentRequest reports whether the present process of a router has asked for a row in a place.
+func (c *Counter) hasPresentRequest(p place) bool {
+	for _, last := range c.places {
+		if last.place == p && !c.isOld(last) {
+			return true
+		}
+	}
+	return false
 }
 
 func (c *Counter) hasOldRow(h hosted) bool {

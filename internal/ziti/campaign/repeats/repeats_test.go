@@ -64,15 +64,14 @@ func TestOperatorsDeleteCountsWithTheStateAtItsCommit(t *testing.T) {
 	}
 }
 
-// A routerEnv is the environment of a router that is connected to the leader, which is node 1.
+// A routerEnv is the environment of a router that is connected to the leader. Its other methods panic.
 type routerEnv struct {
 	hosting.Env
 	self sim.NodeID
 }
 
-func (e routerEnv) Self() sim.NodeID          { return e.self }
-func (routerEnv) LeaderConnected() bool       { return true }
-func (routerEnv) ModelController() sim.NodeID { return 1 }
+func (e routerEnv) Self() sim.NodeID    { return e.self }
+func (routerEnv) LeaderConnected() bool { return true }
 
 type idleRegistry struct{ hosting.Registry }
 
@@ -94,6 +93,7 @@ func TestDeleteIsUnnoticedUntilTheRegistryHasAReasonToAsk(t *testing.T) {
 		"another service": {4, func(r hosting.Registry) { r.Host(hosting.Key{Service: 2}) }, false},
 	} {
 		c, id, note := countedRow()
+		note(model.Msg{Kind: model.NoteFollows, Peer: leader})
 		registry := c.Watch(idleRegistry{}, routerEnv{self: test.router})
 		entry := &model.Entry{Verb: model.DeleteTerms, Origin: model.ByOperator, Terms: []model.TermID{id}}
 		note(model.Msg{Kind: model.NoteApplied, Body: entry})
@@ -121,5 +121,27 @@ func TestSubjectWithoutATerminatorStandsForThoseOfItsService(t *testing.T) {
 		if got := c.CameBesideOldRow(subject); got != want {
 			t.Errorf("%+v: CameBesideOldRow is %t", subject, got)
 		}
+	}
+}
+
+func TestLateAnswersToTheCopiesOfARequestCountOnce(t *testing.T) {
+	c, id, _ := countedRow()
+	router := sim.Stamp{Node: 4}
+	ask := func(req uint64) {
+		m := model.Msg{Kind: model.CreateRequest, Req: req, Term: id, Service: 1}
+		c.Effect(router, &sim.Effect[model.Msg]{Kind: sim.Send, Msg: m})
+	}
+	confirm := func(req uint64) {
+		m := model.Msg{Kind: model.CreateReply, Req: req, Term: id, Code: model.OK}
+		c.Input(router, &sim.Input[model.Msg]{Kind: sim.Deliver, Msg: m})
+	}
+	ask(1)
+	ask(2)
+	confirm(1)
+	ask(3) // Only this one is needless.
+	confirm(2)
+	confirm(3)
+	if got := c.Most(confirmedCreates); got != 2 {
+		t.Errorf("%d confirmed creates, want 2", got)
 	}
 }
