@@ -322,11 +322,11 @@ func (v *View) updateListenerWants(host sim.NodeID) {
 
 // eachPlaceOf visits the places of an SDK host.
 func (v *View) eachPlaceOf(host sim.NodeID, visit func(place int32)) {
-	for i, places := range v.sdkPlaces {
-		if of, _ := v.SDKs.Host(model.SDKIndex + uint16(i)); of != host {
-			continue
+	for _, i := range v.SDKs.Of(host) {
+		if i >= len(v.sdkPlaces) {
+			break
 		}
-		for _, place := range places {
+		for _, place := range v.sdkPlaces[i] {
 			visit(place)
 		}
 	}

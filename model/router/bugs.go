@@ -1,8 +1,6 @@
 package router
 
 import (
-	"slices"
-
 	"gyre/model"
 	"gyre/model/hosting"
 	"gyre/sim"
@@ -43,30 +41,20 @@ const (
 
 // schedule runs an action after a delay. ctrl is the controller that it concerns, if any.
 func (r *Router) schedule(span sim.Duration, kind actionKind, ctrl sim.NodeID) {
-	r.delayed = append(r.delayed, delayedAction{r.now.Add(span), kind, ctrl})
+	r.delayed.add(delayedAction{r.now.Add(span), kind, ctrl})
 	r.armDelayedTimer()
 }
 
 func (r *Router) armDelayedTimer() {
-	if len(r.delayed) == 0 {
-		return
+	if len(r.delayed.byTime) > 0 {
+		r.armAt(timerDelayed, r.delayed.byTime[0].at)
 	}
-	first := r.delayed[0].at
-	for _, c := range r.delayed {
-		first = min(first, c.at)
-	}
-	r.armAt(timerDelayed, first)
 }
 
 // runDelayedActions runs the delayed actions that are due, in the order in which they were scheduled, and re-arms
 // the timer for the rest.
 func (r *Router) runDelayedActions() {
-	scheduled := slices.Clone(r.delayed)
-	r.delayed = slices.DeleteFunc(r.delayed, func(action delayedAction) bool { return action.at <= r.now })
-	for _, action := range scheduled {
-		if action.at > r.now {
-			continue
-		}
+	for _, action := range r.delayed.takeDue(r.now) {
 		switch action.kind {
 		case actionStartTunneler:
 			r.startTunneler()
@@ -146,7 +134,7 @@ type unread struct {
 // canonBugs writes the delayed actions, and the state that only injected bugs use, to the fingerprint by which the
 // simulator detects a recurring state. The strings only label the values.
 func (r *Router) canonBugs(c *sim.Canon) {
-	for _, action := range r.delayed {
+	for _, action := range inScheduledOrder(r.delayed.byTime) {
 		c.Int("chore", int64(action.kind))
 		c.When("", action.at)
 		c.Node("", action.ctrl)

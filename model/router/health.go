@@ -1,11 +1,10 @@
 package router
 
 import (
-	"slices"
-
 	"gyre/internal/zitibase/attr"
 	"gyre/model"
 	"gyre/model/hosting"
+	"gyre/model/internal/bykey"
 	"gyre/sim"
 )
 
@@ -32,17 +31,17 @@ func (r *Router) repairsValues() bool {
 
 // healthOf returns the health check of a terminator, or nil.
 func (r *Router) healthOf(key hosting.Key) *health {
-	if i := slices.IndexFunc(r.tunnel.health, func(h *health) bool { return h.key == key }); i >= 0 {
-		return r.tunnel.health[i]
-	}
-	return nil
+	return r.tunnel.healthByKey[key]
 }
 
 func (r *Router) ensureHealth(key hosting.Key) *health {
 	h := r.healthOf(key)
 	if h == nil {
 		h = &health{key: key}
-		r.tunnel.health = append(r.tunnel.health, h)
+		if r.tunnel.healthByKey == nil {
+			r.tunnel.healthByKey = map[hosting.Key]*health{}
+		}
+		r.tunnel.health, r.tunnel.healthByKey[key] = append(r.tunnel.health, h), h
 	}
 	return h
 }
@@ -113,12 +112,17 @@ func (r *Router) sendHealthUpdate(h *health) {
 // hostedID returns the id under which the registry hosts a terminator, or 0. isListed is also true while the registry
 // is deleting it.
 func (r *Router) hostedID(key hosting.Key) (hosted model.TermID, isListed bool) {
-	r.registry.Entries(func(id model.TermID, k hosting.Key, state model.State) {
+	visit := func(id model.TermID, k hosting.Key, state model.State) {
 		isListed = isListed || k == key
 		if k == key && state != model.Deleting {
 			hosted = max(hosted, id)
 		}
-	})
+	}
+	if lister, ok := r.registry.(bykey.Lister); ok {
+		lister.EntriesOf(key, visit)
+	} else {
+		r.registry.Entries(visit)
+	}
 	return hosted, isListed
 }
 
@@ -138,7 +142,7 @@ func (r *Router) finishHealthUpdate(request *model.Msg, succeeded bool) {
 
 // scheduleHealthChecks has the next check run, unless it is scheduled.
 func (r *Router) scheduleHealthChecks() {
-	if !slices.ContainsFunc(r.delayed, func(a delayedAction) bool { return a.kind == actionHealthChecks }) {
+	if !r.delayed.has(actionHealthChecks) {
 		r.schedule(tickAfter(r.bootTime, healthCheckEvery, r.now).Sub(r.now), actionHealthChecks, noController)
 	}
 }

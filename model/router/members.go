@@ -173,7 +173,7 @@ func (r *Router) dialOutlastsList(ch *channel) bool {
 // requestLeaderList begins to ask for the leader's list, unless the router does so already. Without that, it would keep
 // a controller whose removal it has heard of only from followers: a new leader announces itself without a list.
 func (r *Router) requestLeaderList() {
-	if r.profile.asksForMembers && !slices.ContainsFunc(r.delayed, asksForMembers) {
+	if r.profile.asksForMembers && !r.delayed.has(actionAskForMembers) {
 		r.askForLeaderList()
 	}
 }
@@ -188,6 +188,4 @@ func (r *Router) askForLeaderList() {
 	r.schedule(askForMembersEvery, actionAskForMembers, noController)
 }
 
-func (r *Router) endLeaderListRequest() { r.delayed = slices.DeleteFunc(r.delayed, asksForMembers) }
-
-func asksForMembers(action delayedAction) bool { return action.kind == actionAskForMembers }
+func (r *Router) endLeaderListRequest() { r.delayed.cancel(actionAskForMembers) }

@@ -136,14 +136,23 @@ func (d *dataModel) applyIdentityChange(m *model.Msg) {
 }
 
 func (d *dataModel) applyServiceChange(m *model.Msg) {
-	old, first := d.services, !d.loaded
-	if terminators := m.N; terminators == 0 {
-		d.services = dropService(slices.Clone(old), m.Service)
-	} else {
-		d.services = putService(slices.Clone(old), serviceOfChange(m))
+	r, changed, isFirstModel := d.r, serviceOfChange(m), !d.loaded
+	old, existed := findService(d.services, m.Service)
+	d.services, d.loaded = setService(d.services, changed), true
+	if isFirstModel || !r.tunnelerStarted {
+		d.syncTunneler(nil, isFirstModel, false)
+		return
 	}
-	d.loaded = true
-	d.syncTunneler(old, first, false)
+	// This is what syncTunneler would do, without its walks over the services that have not changed.
+	r.noteDesiredChange(changed)
+	isReplaced := existed && (changed.N == 0 || d.serviceChanged(old, changed))
+	if isReplaced {
+		r.removeService(m.Service)
+	}
+	if changed.N > 0 && (isReplaced || !existed) {
+		r.addService(changed)
+	}
+	r.answerDeferredValidations()
 }
 
 // identityDeleted handles the deletion of the identity of the router. The router hosts nothing until there is a new

@@ -99,10 +99,10 @@ type Router struct {
 	model           dataModel
 	poll            poll
 
-	delayed             []delayedAction // of bugs
-	queuedEvents        []channelEvent  // orderedevents: the first is on its way to the listener
-	tunnelerStarting    bool            // B25, start-look: the tunneler is on its way
-	deferredValidations []model.Msg     // start-look: validations that wait for the tunneler
+	delayed             delayedActions // of bugs
+	queuedEvents        []channelEvent // orderedevents: the first is on its way to the listener
+	tunnelerStarting    bool           // B25, start-look: the tunneler is on its way
+	deferredValidations []model.Msg    // start-look: validations that wait for the tunneler
 
 	wallOffset sim.Duration // of the wall clock, in the last step
 }

@@ -16,6 +16,7 @@ type tunnel struct {
 	hosted       []model.Wanted // what was added and not removed, ascending by service
 	lastReported []model.Wanted // the desired set as noted last, ascending by service
 	health       []*health      // in the order of their first use
+	healthByKey  map[hosting.Key]*health
 }
 
 func byService(w model.Wanted, s model.ServiceID) int { return cmp.Compare(w.Service, s) }
@@ -61,6 +62,14 @@ func dropService(list []model.Wanted, s model.ServiceID) []model.Wanted {
 		return slices.Delete(list, i, i+1)
 	}
 	return list
+}
+
+// setService puts a service into a sorted list, or drops it if it has no terminators.
+func setService(list []model.Wanted, w model.Wanted) []model.Wanted {
+	if w.N == 0 {
+		return dropService(list, w.Service)
+	}
+	return putService(list, w)
 }
 
 // sortedServices returns a sorted copy.
@@ -137,6 +146,14 @@ func (r *Router) noteDesiredChanges(services []model.Wanted) {
 		}
 	}
 	r.tunnel.lastReported = append(previous[:0], services...)
+}
+
+// noteDesiredChange is noteDesiredChanges for a change of one service.
+func (r *Router) noteDesiredChange(w model.Wanted) {
+	if old, wasReported := findService(r.tunnel.lastReported, w.Service); old.N != w.N || wasReported && w.N == 0 {
+		r.noteDesired(w.Service, w.N)
+	}
+	r.tunnel.lastReported = setService(r.tunnel.lastReported, w)
 }
 
 func (r *Router) noteDesired(s model.ServiceID, n uint16) {

@@ -11,8 +11,9 @@ import (
 // through it, if the policies allow their identities to. The places of such terminators have indexes from
 // model.SDKIndex on.
 type Listeners struct {
-	Hosts   []sim.NodeID // all processes with SDKs
-	byIndex []listener   // by index less model.SDKIndex
+	Hosts   []sim.NodeID         // all processes with SDKs
+	byIndex []listener           // by index less model.SDKIndex
+	byHost  map[sim.NodeID][]int // positions in byIndex, ascending
 }
 
 // listener is one listener of a process.
@@ -30,6 +31,13 @@ func (l *Listeners) Listen(host sim.NodeID, m *model.Msg) Place {
 		l.byIndex = append(l.byIndex, listener{})
 	}
 	state := &l.byIndex[sdk]
+	if state.host == 0 {
+		if l.byHost == nil {
+			l.byHost = map[sim.NodeID][]int{}
+		}
+		l.byHost[host] = append(l.byHost[host], sdk)
+		slices.Sort(l.byHost[host])
+	}
 	state.host = host
 	switch i := slices.Index(state.open, router); {
 	case opened && i < 0:
@@ -42,16 +50,17 @@ func (l *Listeners) Listen(host sim.NodeID, m *model.Msg) Place {
 
 // HangUp closes the listeners of a process that ended. It reports whether the process has an SDK.
 func (l *Listeners) HangUp(node sim.NodeID) bool {
-	if !slices.Contains(l.Hosts, node) {
+	if l.byHost[node] == nil && !slices.Contains(l.Hosts, node) {
 		return false
 	}
-	for i := range l.byIndex {
-		if l.byIndex[i].host == node {
-			l.byIndex[i].open = l.byIndex[i].open[:0]
-		}
+	for _, i := range l.byHost[node] {
+		l.byIndex[i].open = l.byIndex[i].open[:0]
 	}
 	return true
 }
+
+// Of returns the indexes of the terminators of a process, each less model.SDKIndex, in ascending order.
+func (l *Listeners) Of(host sim.NodeID) []int { return l.byHost[host] }
 
 // Host returns the process whose terminators have an index; false if a router hosts them itself.
 func (l *Listeners) Host(index uint16) (sim.NodeID, bool) {

@@ -129,8 +129,10 @@ func (r *registry) addToDeleteSet(t *terminator) {
 // the same one.
 func (r *registry) evaluateEstablish() {
 	order := slices.Clone(r.establishSet)
-	isMixed := slices.ContainsFunc(order, func(t *terminator) bool { return r.issuerFor(t) != r.issuerFor(order[0]) })
-	shuffle := int64(len(order)) > r.env.Params().SendQueue || isMixed
+	isMixed := func() bool { // A long list seldom needs this walk.
+		return slices.ContainsFunc(order, func(t *terminator) bool { return r.issuerFor(t) != r.issuerFor(order[0]) })
+	}
+	shuffle := int64(len(order)) > r.env.Params().SendQueue || isMixed()
 	var failed []sim.NodeID
 	for i := range order {
 		// One step of a Fisher-Yates shuffle, so that an early return uses no further random numbers.
@@ -146,7 +148,7 @@ func (r *registry) evaluateEstablish() {
 		if goesOn {
 			continue
 		}
-		if !isMixed || r.env.Limiter().Full() || !r.applies(fixPassOverUnsent) {
+		if r.env.Limiter().Full() || !isMixed() || !r.applies(fixPassOverUnsent) {
 			return
 		}
 		failed = append(failed, issuer)

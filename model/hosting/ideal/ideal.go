@@ -9,6 +9,7 @@ import (
 
 	"gyre/model"
 	"gyre/model/hosting/core"
+	"gyre/model/internal/bykey"
 	"gyre/sim"
 )
 
@@ -210,6 +211,15 @@ func (r *registry) IDCache() map[core.Key]model.TermID { return nil }
 func (r *registry) Entries(visit func(id model.TermID, key core.Key, state model.State)) {
 	for _, t := range r.terms {
 		visit(t.id, t.key, t.state)
+	}
+}
+
+var _ bykey.Lister = (*registry)(nil)
+
+// EntriesOf implements bykey.Lister.
+func (r *registry) EntriesOf(key core.Key, visit func(id model.TermID, key core.Key, state model.State)) {
+	if i, found := r.find(model.IdealTerm(r.env.Self(), key.Service, key.Index)); found {
+		visit(r.terms[i].id, key, r.terms[i].state)
 	}
 }
 

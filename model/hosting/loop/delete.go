@@ -160,6 +160,7 @@ func (r *registry) onDeleteResult(job *deleteJob, code model.Code) {
 func (r *registry) remove(t *term) {
 	if i, found := r.find(t.id); found && r.terms[i] == t {
 		r.terms = slices.Delete(r.terms, i, i+1)
+		r.byKey.Remove(t.key, t)
 		r.markGone(t, model.WhyRemoved)
 	}
 }

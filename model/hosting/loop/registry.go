@@ -5,6 +5,7 @@ import (
 
 	"gyre/model"
 	"gyre/model/hosting/core"
+	"gyre/model/internal/bykey"
 	"gyre/sim"
 )
 
@@ -19,6 +20,7 @@ type registry struct {
 	hasRemoved bool // it has begun to remove a terminator in this life; only the fix for S36 reads it
 
 	terms            []*term                   // the registry, ascending by id
+	byKey            bykey.Index[*term]        // the same
 	hosted           map[core.Key]*term        // the host control each key was given
 	idCache          map[core.Key]model.TermID // terminator id cache
 	numAwaitingReply int                       // counts the terms that are Establishing or Deleting.
@@ -170,10 +172,12 @@ func (r *registry) Host(key core.Key) {
 		old := r.terms[i]
 		r.removeFromEstablishSet(old)
 		r.markGone(old, model.WhyReplaced)
+		r.byKey.Remove(old.key, old)
 		r.terms[i] = t
 	} else {
 		r.terms = slices.Insert(r.terms, i, t)
 	}
+	r.byKey.Add(key, t)
 	r.hosted[key] = t
 	r.setState(t, model.Establishing, model.WhyHost)
 	// In this release a new terminator waits in r.recentlyHosted for some seconds before it is created.
@@ -310,6 +314,15 @@ func (r *registry) Task(task model.Msg) {
 // Entries implements Registry.
 func (r *registry) Entries(visit func(id model.TermID, key core.Key, state model.State)) {
 	for _, t := range r.terms {
+		visit(t.id, t.key, t.state)
+	}
+}
+
+var _ bykey.Lister = (*registry)(nil)
+
+// EntriesOf implements bykey.Lister.
+func (r *registry) EntriesOf(key core.Key, visit func(id model.TermID, key core.Key, state model.State)) {
+	for _, t := range r.byKey.Of(key, r.terms, func(t *term) core.Key { return t.key }) {
 		visit(t.id, t.key, t.state)
 	}
 }

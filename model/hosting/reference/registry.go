@@ -6,6 +6,7 @@ import (
 
 	"gyre/model"
 	"gyre/model/hosting/core"
+	"gyre/model/internal/bykey"
 	"gyre/sim"
 )
 
@@ -22,6 +23,7 @@ type registry struct {
 	seenIndex        uint64 // newest log index in any answer
 
 	terms  []*entry            // the registry, ascending by id
+	byKey  bykey.Index[*entry] // the same
 	hosted map[core.Key]*entry // the terminators that should exist
 
 	decided  []*entry          // entries with a decision of this instant
@@ -132,6 +134,7 @@ func (r *registry) addEntry(id model.TermID, key core.Key) *entry {
 	i, found := r.find(id)
 	sim.Assert(!found, "terminator %d is entered twice", id)
 	r.terms = slices.Insert(r.terms, i, t)
+	r.byKey.Add(key, t)
 	return t
 }
 
@@ -258,6 +261,15 @@ func (r *registry) Entries(visit func(id model.TermID, key core.Key, state model
 	}
 }
 
+var _ bykey.Lister = (*registry)(nil)
+
+// EntriesOf implements bykey.Lister.
+func (r *registry) EntriesOf(key core.Key, visit func(id model.TermID, key core.Key, state model.State)) {
+	for _, t := range r.byKey.Of(key, r.terms, func(t *entry) core.Key { return t.key }) {
+		visit(t.id, t.key, t.state)
+	}
+}
+
 func (r *registry) find(id model.TermID) (int, bool) {
 	return slices.BinarySearchFunc(r.terms, id, func(t *entry, id model.TermID) int { return cmp.Compare(t.id, id) })
 }
@@ -278,6 +290,7 @@ func (r *registry) removeEntry(t *entry, why model.Code) {
 	i, found := r.find(t.id)
 	sim.Assert(found && r.terms[i] == t, "terminator %d is not in the registry", t.id)
 	r.terms = slices.Delete(r.terms, i, i+1)
+	r.byKey.Remove(t.key, t)
 	r.setState(t, model.Absent, why)
 	t.unregistered = true
 }

@@ -137,6 +137,7 @@ func (r *registry) sweep() {
 	r.terms = slices.DeleteFunc(r.terms, func(t *term) bool {
 		if t.closed {
 			t.unregistered = true
+			r.byKey.Remove(t.key, t)
 			r.noteState(t, model.WhyClose)
 		}
 		return t.closed

@@ -6,6 +6,7 @@ import (
 
 	"gyre/model"
 	"gyre/model/hosting/core"
+	"gyre/model/internal/bykey"
 	"gyre/sim"
 )
 
@@ -17,6 +18,7 @@ type registry struct {
 	serial   uint32 // ids made in this life
 
 	terms       []*term            // the terminators of the tunneler, ascending by id
+	byKey       bykey.Index[*term] // the same
 	hosted      map[core.Key]*term // the host control each key was given
 	calls       []call             // of the service listener, which makes one at a time
 	blockedCall *fiber             // the call in progress blocks the listener
@@ -110,6 +112,7 @@ func (r *registry) host(key core.Key) {
 	r.serial++
 	t := &term{id: model.NewTermID(r.env.Self(), r.env.Life(), r.serial), key: key}
 	r.terms = append(r.terms, t)
+	r.byKey.Add(key, t)
 	r.hosted[key] = t
 	r.noteState(t, model.WhyHost)
 	f := r.newFiber(establish, t)
@@ -207,6 +210,15 @@ func (r *registry) IDCache() map[core.Key]model.TermID { return nil }
 // Entries implements Registry.
 func (r *registry) Entries(visit func(id model.TermID, key core.Key, state model.State)) {
 	for _, t := range r.terms {
+		visit(t.id, t.key, t.notedState)
+	}
+}
+
+var _ bykey.Lister = (*registry)(nil)
+
+// EntriesOf implements bykey.Lister.
+func (r *registry) EntriesOf(key core.Key, visit func(id model.TermID, key core.Key, state model.State)) {
+	for _, t := range r.byKey.Of(key, r.terms, func(t *term) core.Key { return t.key }) {
 		visit(t.id, t.key, t.notedState)
 	}
 }

@@ -3,7 +3,7 @@ package repair
 import (
 	"cmp"
 	"fmt"
-	"maps"
+	"slices"
 
 	"gyre/checker/internal/liveness"
 	"gyre/checker/internal/property"
@@ -24,6 +24,11 @@ type sameValues struct {
 	wanted map[hostedBy]attr.Values // nil until some values are not the initial ones
 	// differs has since when the row of a place has had other values than its host. No further write restarts that time.
 	differs map[int32]sim.Time
+
+	// These keep the work for an event independent of the number of terminators.
+	setBy      map[sim.NodeID][]hostedBy // the keys of wanted
+	places     map[hostedBy][]int32      // that have had a row
+	duplicates []int32                   // the places that have had several rows since they were last compared
 }
 
 // hostedBy names the terminators for which a router or a program sets values.
@@ -39,37 +44,74 @@ func (*sameValues) Name() string { return "same-values" }
 func (x *sameValues) Follow(r *property.Run, e *property.Event) {
 	switch e.Kind {
 	case property.ValuesWanted:
-		x.begin()
-		x.wanted[hostedBy{e.Stamp.Node, e.Msg.Service, e.Msg.N}] = attr.Of(e.Msg.Body)
-		x.compareAll(r)
-	case property.ProcessEnded: // The next process starts with the initial values.
-		if x.wanted != nil {
-			maps.DeleteFunc(x.wanted, func(h hostedBy, _ attr.Values) bool { return h.host == e.Stamp.Node })
-			x.compareAll(r)
+		x.begin(r)
+		h := hostedBy{e.Stamp.Node, e.Msg.Service, e.Msg.N}
+		if _, isSet := x.wanted[h]; !isSet {
+			x.setBy[h.host] = append(x.setBy[h.host], h)
 		}
+		x.wanted[h] = attr.Of(e.Msg.Body)
+		x.comparePlaces(r, x.places[h])
+		x.compareDuplicates(r)
+	case property.ProcessEnded: // The next process starts with the initial values.
+		for _, h := range x.setBy[e.Stamp.Node] {
+			delete(x.wanted, h)
+			x.comparePlaces(r, x.places[h])
+		}
+		delete(x.setBy, e.Stamp.Node)
+		x.compareDuplicates(r)
 	case property.RowCreated, property.RowUpdated:
 		if e.Kind == property.RowCreated {
 			delete(x.differs, e.Place)
 		}
 		if row, _ := r.View.LogRow(e.Term.ID); x.wanted != nil || row.Values != (attr.Values{}) {
-			x.begin()
+			x.begin(r)
+			x.addPlace(r, e.Place)
 			x.compare(r, e.Term)
 		}
 	}
 }
 
-func (x *sameValues) begin() {
-	if x.wanted == nil {
-		x.wanted, x.differs = map[hostedBy]attr.Values{}, map[int32]sim.Time{}
+func (x *sameValues) begin(r *property.Run) {
+	if x.wanted != nil {
+		return
+	}
+	x.wanted, x.differs = map[hostedBy]attr.Values{}, map[int32]sim.Time{}
+	x.setBy, x.places = map[sim.NodeID][]hostedBy{}, map[hostedBy][]int32{}
+	for t := range r.View.Terms {
+		if t.Row {
+			x.addPlace(r, t.Place)
+		}
 	}
 }
 
-func (x *sameValues) compareAll(r *property.Run) {
-	for t := range r.View.Terms {
-		if t.Row {
-			x.compare(r, &t)
+// addPlace records that a place has a row.
+func (x *sameValues) addPlace(r *property.Run, place int32) {
+	if h := hostOf(r, place); !slices.Contains(x.places[h], place) {
+		x.places[h] = append(x.places[h], place)
+	}
+	if i, isListed := slices.BinarySearch(x.duplicates, place); !isListed && len(r.View.PlaceAt(place).Rows) > 1 {
+		x.duplicates = slices.Insert(x.duplicates, i, place)
+	}
+}
+
+func hostOf(r *property.Run, place int32) hostedBy {
+	s := r.ScopeOf(place)
+	return hostedBy{cmp.Or(s.Program, s.Router), s.Service, r.View.PlaceAt(place).Index}
+}
+
+// comparePlaces compares the rows of some places, each in the order of their positions.
+func (x *sameValues) comparePlaces(r *property.Run, places []int32) {
+	for _, place := range places {
+		for _, i := range slices.Sorted(slices.Values(r.View.PlaceAt(place).Rows)) {
+			x.compare(r, new(r.View.TermAt(i)))
 		}
 	}
+}
+
+// compareDuplicates compares the places whose entry in differs may be that of another of their rows.
+func (x *sameValues) compareDuplicates(r *property.Run) {
+	x.comparePlaces(r, x.duplicates)
+	x.duplicates = slices.DeleteFunc(x.duplicates, func(place int32) bool { return len(r.View.PlaceAt(place).Rows) <= 1 })
 }
 
 func (x *sameValues) compare(r *property.Run, t *view.Term) {
