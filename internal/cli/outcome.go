@@ -68,3 +68,17 @@ func Worse(a, b Outcome) Outcome {
 	}
 	return worstFirst[max(0, min(slices.Index(worstFirst, a), slices.Index(worstFirst, b)))]
 }
+
+// Join returns the error of a command whose parts have ended with the given errors, which may be nil. It has the worst
+// outcome and all messages, so a file that cannot be written hides neither a finding nor its own error.
+func Join(errs ...error) error {
+	worst, causes := Holds, []error(nil)
+	for _, err := range errs {
+		outcome, cause := OutcomeOf(err)
+		worst, causes = Worse(worst, outcome), append(causes, cause)
+	}
+	if worst == Holds {
+		return nil
+	}
+	return Exit(worst, errors.Join(causes...))
+}

@@ -117,7 +117,7 @@ func (c *Files) writeAll(r *ci.Report) error {
 
 // Finish writes the report files when a command ends with cmdErr, which may be nil. exitCode is the exit code that the
 // reports record. If all files were written, Finish returns cmdErr. Otherwise it returns a usage error, unless the
-// command ended with an internal error, nondeterminism or an interruption, which take precedence.
+// command was interrupted or has a worse outcome, such as a finding.
 func (c *Files) Finish(r *ci.Report, cmdErr error, exitCode int) error {
 	outcome, cause := cli.OutcomeOf(cmdErr)
 	if cause != nil {
@@ -131,9 +131,8 @@ func (c *Files) Finish(r *ci.Report, cmdErr error, exitCode int) error {
 	if err == nil {
 		return cmdErr
 	}
-	takesPrecedence := outcome == cli.InternalError || outcome == cli.Nondeterministic || outcome == cli.Interrupted
-	if !takesPrecedence {
-		outcome = cli.BadUsage
+	if outcome != cli.Interrupted {
+		outcome = cli.Worse(outcome, cli.BadUsage)
 	}
 	return cli.Exit(outcome, errors.Join(cause, err))
 }

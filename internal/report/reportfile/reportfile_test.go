@@ -76,8 +76,8 @@ func TestFinishRecordsHowTheCommandEnded(t *testing.T) {
 
 func TestUnwritableFileIsAUsageErrorUnlessWorseHappened(t *testing.T) {
 	for ended, want := range map[cli.Outcome]cli.Outcome{
-		cli.Violated: cli.BadUsage, cli.InternalError: cli.InternalError, cli.Nondeterministic: cli.Nondeterministic,
-		cli.Interrupted: cli.Interrupted,
+		cli.Violated: cli.Violated, cli.InternalError: cli.InternalError, cli.Nondeterministic: cli.Nondeterministic,
+		cli.Interrupted: cli.Interrupted, cli.Inconclusive: cli.BadUsage,
 	} {
 		t.Chdir(t.TempDir())
 		files, cause := Files{JUnit: ".", Summary: "summary"}, errors.New("cause")

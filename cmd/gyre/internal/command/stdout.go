@@ -6,6 +6,7 @@ import (
 	"io"
 	"os"
 	"runtime"
+	"sync/atomic"
 	"syscall"
 
 	"github.com/spf13/cobra"
@@ -14,26 +15,40 @@ import (
 )
 
 // CheckedStdout is standard output with error handling. If the reader closes the pipe, the process ends silently
-// and without a verdict. Any other write error is reported and also ends the process.
-type CheckedStdout struct{ File *os.File }
+// and without a verdict. Any other write error is reported once, and the command goes on without output, so that a full
+// disk does not hide a finding from the exit code.
+type CheckedStdout struct {
+	File      *os.File
+	hasFailed atomic.Bool
+}
 
-// Write writes to the file and ends the process if that fails, so that callers need not check each write.
-func (o CheckedStdout) Write(b []byte) (int, error) {
-	n, err := o.File.Write(b)
+// Write writes to the file and handles its errors, so that callers need not check each write.
+func (o *CheckedStdout) Write(b []byte) (int, error) {
+	if o.hasFailed.Load() {
+		return len(b), nil
+	}
+	_, err := o.File.Write(b)
 	if isClosedPipe(err) {
 		Terminate(cli.ClosedPipe)
 	}
-	if err != nil {
+	if err != nil && !o.hasFailed.Swap(true) {
 		fmt.Fprintf(os.Stderr, "gyre: cannot write the output: %v\n", errors.Unwrap(err))
-		Terminate(cli.BadUsage)
 	}
-	return n, nil
+	return len(b), nil
+}
+
+// ExitCode returns the exit code of a command that has ended with code. It is no success if output was lost.
+func (o *CheckedStdout) ExitCode(code int) int {
+	if o.hasFailed.Load() {
+		return ExitCode(cli.Worse(OutcomeOfExit(code), cli.BadUsage))
+	}
+	return code
 }
 
 // RawStdout returns the standard output of cmd without its filter and its error handling.
 func RawStdout(cmd *cobra.Command) io.Writer {
 	w := cli.Unfiltered(cmd.OutOrStdout())
-	if checked, ok := w.(CheckedStdout); ok {
+	if checked, ok := w.(*CheckedStdout); ok {
 		return checked.File
 	}
 	return w

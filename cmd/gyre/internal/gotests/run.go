@@ -181,7 +181,7 @@ func (f *testFlags) outcome(r *gotest.Result, err error) error {
 	hasTestFunctions := func(p gotest.PackageResult) bool { return len(p.TestNames) > 0 }
 	switch {
 	case err != nil:
-		return cli.Exit(cli.BadUsage, err)
+		return cli.Exit(cli.Worse(r.Outcome(), cli.BadUsage), err)
 	case r.AcceptErr != nil:
 		return cli.Exit(cli.BadUsage, fmt.Errorf("--accept: %w", r.AcceptErr))
 	case r.Outcome() != cli.Holds:

@@ -75,7 +75,7 @@ func (s *Scenario) newReport(cmd *cobra.Command, o *Overrides, runs []play.Optio
 		Plain: !o.anyGiven(cmd), AsWritten: !o.changesRun(cmd, runs),
 		Sample: plan.LacksSeed(textfile.Plain(s.text)) && !cmd.Flags().Changed("seed") && o.order == nil,
 		IsDemo: cmd.Flags().NArg()+cmd.Flags().NFlag() == 0,
-		W:      cmd.OutOrStdout(), Live: cli.NewLive(cmd.ErrOrStderr(), false),
+		W:      cmd.OutOrStdout(), Live: cli.NewLive(cmd.ErrOrStderr(), true /* also in a log */),
 		Command: func(c runreport.Command) string { return o.commandLine(s.name, chosen, c) },
 	}
 }

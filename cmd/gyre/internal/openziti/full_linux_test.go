@@ -3,6 +3,7 @@ package openziti_test
 import (
 	"bytes"
 	"os"
+	"os/exec"
 	"path/filepath"
 	"strings"
 	"syscall"
@@ -14,6 +15,7 @@ import (
 	"gyre/internal/testkit/longtest"
 	"gyre/internal/testkit/need"
 	"gyre/internal/ziti/campaign/corpus"
+	"gyre/internal/ziti/campaign/fuzz"
 )
 
 // TestUncreatableCorpusDirectoryIsReported: nobody can make a directory in /proc, although it exists.
@@ -69,7 +71,7 @@ func TestCampaignResumesAfterFullDisk(t *testing.T) {
 
 	fill(4) // for a journal and a finding
 	stdout, stderr, code := cmdtest.Run(t, append(fuzz, disk)...)
-	if code != command.ExitBadUsage || strings.Count(stderr, full) != lost || !strings.Contains(stderr, "resume it with gyre fuzz --resume --corpus "+disk) ||
+	if code != command.ExitViolated || strings.Count(stderr, full) != lost || !strings.Contains(stderr, "resume it with gyre fuzz --resume --corpus "+disk) ||
 		strings.Count(stdout, "\nnot saved: ") != lost || strings.Count(stdout, "\nsettle ") != lost {
 		t.Errorf("exit code %d\n%s%s", code, stdout, stderr)
 	}
@@ -127,9 +129,54 @@ func TestResumeShrinksAFindingThatAFullDiskLeftUnshrunk(t *testing.T) {
 	}
 	search := []string{"-a", "1.2.2", "--seeds", "3..3"}
 	shrunk := fuzz(wide, command.ExitViolated, search...)
-	if text := fuzz(disk, command.ExitBadUsage, search...); !strings.Contains(text, "not shrunk") {
+	if text := fuzz(disk, command.ExitViolated, search...); !strings.Contains(text, "not shrunk") {
 		t.Fatalf("the disk had room for\n%s", text)
 	}
 	check.Must(t, syscall.Mount("tmpfs", disk, "tmpfs", syscall.MS_REMOUNT, "size=64k"))
 	check.Equal(t, "the finding", fuzz(disk, command.ExitViolated, "--resume"), shrunk)
+}
+
+func TestFindingOutranksAFileThatCannotBeWritten(t *testing.T) {
+	const scenario = "cluster controllers=1 routers=1\nservice web on rtr1\nseed 1\n1m delete web on rtr1\nsettle 20m\n"
+	path := filepath.Join(t.TempDir(), "s.txt")
+	check.Must(t, os.WriteFile(path, []byte(scenario), 0o666))
+	run, log := []string{"run", path, "-a", "ziti-2.1.0"}, filepath.Join(t.TempDir(), "events.log")
+	check.Must(t, os.WriteFile(log, []byte(savedLog(t, "twins/events-ctrl1")), 0o666))
+	for flag, args := range map[string][]string{
+		"--junit=": run, "--sarif=": run, "--summary=": run, "--html=": run, "--svg=": run, "--export=ndjson=": run,
+		"--reproduce=": {"check", log},
+	} {
+		_, stderr, code := cmdtest.Run(t, append(args, flag+"/dev/full")...)
+		if code != command.ExitViolated || !strings.Contains(stderr, "no space left") {
+			t.Errorf("gyre %s %s/dev/full: exit code %d, %s", args[0], flag, code, stderr)
+		}
+	}
+
+	full, err := os.OpenFile("/dev/full", os.O_WRONLY, 0)
+	check.Must(t, err)
+	defer full.Close()
+	cmd := exec.Command(cmdtest.Binary, run...)
+	var stderr strings.Builder
+	cmd.Stdout, cmd.Stderr = full, &stderr
+	cmd.Run()
+	if code := cmd.ProcessState.ExitCode(); code != command.ExitViolated || strings.Count(stderr.String(), "no space") != 1 {
+		t.Errorf("without room for the output: exit code %d, %s", code, &stderr)
+	}
+}
+
+func TestEveryStrategyFailsForAFindingThatItCannotSave(t *testing.T) {
+	longtest.BeforeMerge(t, "it runs a campaign with each strategy")
+	if need.RanWithOwnMounts(t) {
+		return
+	}
+	for _, strategy := range fuzz.Strategies() {
+		disk := t.TempDir()
+		check.Must(t, syscall.Mount("tmpfs", disk, "tmpfs", 0, "size=4k")) // The journal takes the only page.
+		t.Cleanup(func() { check.Must(t, syscall.Unmount(disk, 0)) })
+		stdout, stderr, code := cmdtest.Run(t, "fuzz", "-a", "ziti-2.1.0-pre4", "--bug", "B13", "--strategy", strategy[0],
+			"--seeds", "1..20", "--no-shrink", "--corpus", disk)
+		if code != command.ExitViolated || !strings.Contains(stderr, "no space left") {
+			t.Errorf("%s: exit code %d\n%s%s", strategy[0], code, stdout, stderr)
+		}
+	}
 }

@@ -194,14 +194,14 @@ func withRelease(cmd *cobra.Command, release string) string {
 	return command.Line([]string{"fuzz", "-a", release}, flags)
 }
 
-// campaignExit returns the error that sets the exit code. The findings decide it, unless err has ended the campaign.
+// campaignExit returns the error that sets the exit code. err, which may be nil, has ended the campaign.
 func campaignExit(config *fuzz.Config, result *fuzz.Result, err error) error {
 	switch {
 	case errors.As(err, new(sim.Fault)): // a bug in Gyre
 		return cli.Exit(cli.InternalError, err)
 	case err != nil:
-		return cli.Exit(cli.BadUsage, fmt.Errorf("%w\nthe campaign ended early: resume it with %s", err,
-			config.ResumeCommand()))
+		return cli.Join(fuzzreport.Exit(result),
+			cli.Usage("%w\nthe campaign ended early: resume it with %s", err, config.ResumeCommand()))
 	}
 	return fuzzreport.Exit(result)
 }

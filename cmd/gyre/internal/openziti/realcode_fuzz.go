@@ -64,9 +64,9 @@ func (f *FuzzFlags) fuzzCode(cmd *cobra.Command) error {
 	fmt.Fprint(out, campaign.Summary(verdict.Problems, cli.Width(cli.PageWidth)))
 	switch {
 	case err != nil:
-		return command.ClassifyRunError(err)
+		return cli.Join(verdict.Exit(), command.ClassifyRunError(err))
 	case len(verdict.SaveErrors) > 0:
-		return cli.Exit(cli.BadUsage, errors.Join(verdict.SaveErrors...))
+		return cli.Exit(cli.Worse(verdict.Outcome(), cli.BadUsage), errors.Join(verdict.SaveErrors...))
 	case verdict.Interrupted:
 		return cli.Exit(cli.Interrupted, nil)
 	}

@@ -191,16 +191,14 @@ func (f *RunFlags) runAndCheck(cmd *cobra.Command, s *Scenario, runs []play.Opti
 	err = errors.Join(err, finishExports(report.Runs))
 	err = errors.Join(report.Print(notes), err)
 	stopBusy()
-	if err != nil {
-		return err
-	}
 	exitErr := report.Exit()
-	if f.update && report.Sound() {
+	if f.update && report.Sound() && err == nil {
 		exitErr = report.ExitAfterUpdate()
 	}
 	if isIncomplete {
 		exitErr = interruptedExit(exitErr)
 	}
+	exitErr = cli.Join(exitErr, err)
 	forCI := reportfile.New("gyre run", start)
 	if f.CI.Asked() {
 		report.AddTo(forCI)

@@ -140,7 +140,7 @@ func (s *programsScenario) Fuzz(cmd *cobra.Command, f *subject.FuzzFlags) error 
 	switch saveErr := errors.Join(result.SaveErrors...); {
 	case runErr != nil:
 		outcome, cause := cli.OutcomeOf(command.ClassifyRunError(runErr))
-		exitErr = cli.Exit(outcome, errors.Join(cause, saveErr))
+		exitErr = cli.Exit(cli.Worse(outcome, result.Outcome()), errors.Join(cause, saveErr))
 	case result.Interrupted && subject.Corpus != "": // The exit code says that it can be resumed, whatever was found.
 		exitErr = cli.Exit(cli.Interrupted, saveErr)
 	}

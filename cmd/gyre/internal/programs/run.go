@@ -47,18 +47,29 @@ func (s *programsScenario) Run(cmd *cobra.Command, f *subject.RunFlags) error {
 	if f.Verbose {
 		observers = append(observers, tracer)
 	}
-	run, err := s.runOnce(cmd, f, observers)
+	exports := cmd.Flags().Lookup("export").Value.(pflag.SliceValue).GetSlice() // The model has registered that flag.
+	files, err := s.runFiles(f.TakePage(), exports)
+	if err != nil {
+		return err
+	}
+	run, err := s.runOnce(cmd, f, append(observers, files.observers()...))
 	if run == nil {
 		return err
 	}
+	writeErr := files.write(run.Outcome, run.Explanation)
 	if err == nil {
 		_ = tracer.Flush() // Writing to a buffer never fails.
 		printLastLines(text, events.String())
+		for _, line := range run.Notes() {
+			programreport.Note(text, line)
+		}
+		writeErr = cli.Join(writeErr, programreport.History(text, run.Outcome, f.History))
 		err = s.printVerdict(text, run, f, color)
 	}
 	if err == nil && cmd.Flags().Changed("disk-states") {
 		run.Recoveries, err = checkCrashRecovery(cmd, text, s.plan, f.DiskStates)
 	}
+	err = cli.Join(err, writeErr)
 	if f.JSON {
 		outcome, _ := cli.OutcomeOf(err)
 		err = cmp.Or(run.JSON(cmd.OutOrStdout(), outcome), err)
@@ -68,18 +79,12 @@ func (s *programsScenario) Run(cmd *cobra.Command, f *subject.RunFlags) error {
 	return f.CI.Finish(report, err)
 }
 
-// runOnce runs the programs, explains a violation, and writes the files that show the run. With --twice it also checks
-// that the run is deterministic, and returns it with an error if it is not.
+// runOnce runs the programs, and explains a violation. With --twice it also checks that the run is deterministic, and
+// returns it with an error if it is not.
 func (s *programsScenario) runOnce(cmd *cobra.Command, f *subject.RunFlags, observers []sim.Observer[world.Message],
 ) (*programreport.Run, error) {
 	p := s.plan
 	p.KeepHistory = f.History != ""
-	exports := cmd.Flags().Lookup("export").Value.(pflag.SliceValue).GetSlice() // The model has registered that flag.
-	files, err := s.runFiles(f.TakePage(), exports)
-	if err != nil {
-		return nil, err
-	}
-	observers = append(observers, files.observers()...)
 	runLog := new(world.RunLog) // With --twice, the second run is compared with this log of the first.
 	if f.Twice {
 		observers = append(observers, runLog)
@@ -94,6 +99,7 @@ func (s *programsScenario) runOnce(cmd *cobra.Command, f *subject.RunFlags, obse
 	if err := p.CheckPrograms(); err != nil { // The dry run lacks the upgrades, which excuse an old program.
 		return nil, command.ClassifyRunError(err)
 	}
+	var err error
 	withProgress(cmd, p.HasRequests(), func(*programreport.Printer) {
 		if run.Draft, err = dryRun(cmd.Context(), p); err == nil {
 			run.Outcome, err = runPrograms(p, observers...)
@@ -109,9 +115,6 @@ func (s *programsScenario) runOnce(cmd *cobra.Command, f *subject.RunFlags, obse
 	defer stop()
 	if !f.NoExplain {
 		run.Explanation = s.explain(ctx, cmd, run.Outcome)
-	}
-	if err := files.write(run.Outcome, run.Explanation); err != nil {
-		return nil, err
 	}
 	if !f.Twice || ctx.Err() != nil {
 		return run, nil
@@ -150,16 +153,9 @@ func printLastLines(w io.Writer, events string) {
 	fmt.Fprintf(w, "%s\n%s\n\n", trace.LegendComment(cli.Width(cli.PageWidth)), strings.Join(lines, "\n"))
 }
 
-// printVerdict prints the notes on a run, its history if f asks for it, and its verdict. Unless the verdict is "holds",
-// it returns an error that carries the exit code.
+// printVerdict prints the verdict of a run. Unless that is "holds", it returns an error that carries the exit code.
 func (s *programsScenario) printVerdict(w io.Writer, run *programreport.Run, f *subject.RunFlags, color bool) error {
 	p, outcome := s.plan, run.Outcome
-	for _, line := range run.Notes() {
-		programreport.Note(w, line)
-	}
-	if err := programreport.History(w, outcome, f.History); err != nil {
-		return cli.Exit(cli.BadUsage, err)
-	}
 	if v := outcome.Violation; v != nil {
 		fmt.Fprintf(w, "%s  %s  %s\n  %s\n", p.Name, cli.PaintVerdict(color, "violated"), v.Proven(), v)
 		programreport.Because(w, v, run.Explanation)

@@ -34,7 +34,8 @@ func Main() {
 	signal.Ignore(syscall.SIGPIPE) // a closed pipe shows as an error of the write
 	cli.Terminate = command.Terminate
 	cli.HandleSignals()
-	os.Exit(Run(os.Args[1:], command.CheckedStdout{File: os.Stdout}, os.Stderr))
+	stdout := &command.CheckedStdout{File: os.Stdout}
+	os.Exit(stdout.ExitCode(Run(os.Args[1:], stdout, os.Stderr)))
 }
 
 // Run runs one command line, prints its error, if any, and returns the exit code. All that it prints is made safe.

@@ -109,12 +109,7 @@ func mergeNight(cmd *cobra.Command, c night.Config, known []string) error {
 	report := reportfile.New(cmd.CommandPath(), c.Now)
 	outcome, err := night.Merge(c, nightSubjects{cmd, known}, report)
 	report.Wall = time.Since(c.Now)
-	if err != nil {
-		err = cli.Exit(cli.BadUsage, err)
-	} else if outcome != cli.Holds {
-		err = cli.Exit(outcome, nil)
-	}
-	err = files.Finish(report, err)
+	err = files.Finish(report, cli.Join(cli.Exit(outcome, nil), err))
 	fmt.Fprint(cmd.OutOrStdout(), report.Night.Text(cli.Width(cli.PageWidth)))
 	return err
 }

@@ -134,15 +134,12 @@ func (c *command) checkOnce(
 	}
 
 	findings := detector.Findings()
+	var filesErr error
 	if c.Reproduce != "" {
-		if err = c.makeScenario(ctx, errs, log.Again(), findings); err != nil {
-			return err
-		}
+		filesErr = c.makeScenario(ctx, errs, log.Again(), findings)
 	}
 	if c.HTML != "" {
-		if err := c.writePage(args, detector, findings, log); err != nil {
-			return err
-		}
+		filesErr = cli.Join(filesErr, c.writePage(args, detector, findings, log))
 	}
 	if c.JSON {
 		err = c.printJSON(w, detector, findings, log)
@@ -153,9 +150,10 @@ func (c *command) checkOnce(
 		return err
 	}
 	if isIncomplete {
-		return cli.Exit(cli.Interrupted, errors.New("interrupted: the rest of the log has not been checked"))
+		return cli.Join(filesErr,
+			cli.Exit(cli.Interrupted, errors.New("interrupted: the rest of the log has not been checked")))
 	}
-	return exitFor(overallStatus(detector, log))
+	return cli.Join(exitFor(overallStatus(detector, log)), filesErr)
 }
 
 // An endingReader ends with its context, even while its source blocks, as a pipe may.
