@@ -58,7 +58,7 @@ func TestOnlyADeleteIsToldAndCountedAsOne(t *testing.T) {
 }
 
 func TestEventsAreThoseOfTheTerminatorThatTheViolationNames(t *testing.T) {
-	ids := regexp.MustCompile(`rtr1#\w+`)
+	ids := regexp.MustCompile(`rtr1[.\d]*#\w+`)
 	for _, c := range []struct{ algorithm, property, lines string }{
 		{"ziti-2.1.0", "same-values", "sdk web via rtr1 x=10\n10m rekey sdk2"},
 		{"ziti-2.1.0", "same-values", "sdk web via rtr1 x=10\nservice mail on rtr1\n10m rekey sdk5\n11m rebind sdk7"},
@@ -67,8 +67,8 @@ func TestEventsAreThoseOfTheTerminatorThatTheViolationNames(t *testing.T) {
 	} {
 		violations := 0
 		for seed := sim.Seed(1); seed <= 10 && violations == 0; seed++ {
-			p := plantest.Parse(t, "cluster controllers=3 routers=1\n"+c.lines+"\nsettle 20m")
-			o := plantest.Play(t, p, c.algorithm, play.Options{Seed: &seed, StopAt: "no-spin"})
+			p := plantest.Parse(t, "cluster controllers=3 routers=1\n"+c.lines+"\nsettle 45m")
+			o := plantest.Play(t, p, c.algorithm, play.Options{Seed: &seed, StopAt: "no-spin", Lean: true, Hush: true})
 			if !o.Breaks(c.property) {
 				continue
 			}
