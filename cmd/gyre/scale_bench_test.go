@@ -35,17 +35,12 @@ func cpuTime(b *testing.B, cmd *exec.Cmd) time.Duration {
 	return cmd.ProcessState.UserTime() + cmd.ProcessState.SystemTime()
 }
 
-// buildGyre returns a function that measures gyre run with a scenario.
-func buildGyre(b *testing.B) func(b *testing.B, algorithm, text string) time.Duration {
-	dir := b.TempDir()
-	gyre := filepath.Join(dir, "gyre.exe")
-	cpuTime(b, exec.Command("go", "build", "-o", gyre, "."))
-	return func(b *testing.B, algorithm, text string) time.Duration {
-		must(b, os.WriteFile(filepath.Join(dir, "scenario.txt"), []byte(text), 0o600))
-		run := exec.Command(gyre, "run", "scenario.txt", "-a", algorithm, "--seed", "1")
-		run.Dir = dir
-		return cpuTime(b, run)
-	}
+// measureRun returns the CPU time of gyre run with a scenario.
+func measureRun(b *testing.B, algorithm, text string) time.Duration {
+	run := exec.Command(cmdtest.Binary, "run", "scenario.txt", "-a", algorithm, "--seed", "1")
+	run.Dir = b.TempDir()
+	must(b, os.WriteFile(filepath.Join(run.Dir, "scenario.txt"), []byte(text), 0o600))
+	return cpuTime(b, run)
 }
 
 // A growthCase is a scenario of any size, without its last line.
@@ -99,7 +94,6 @@ func growthOfEveryVerb(b *testing.B) (all []growthCase) {
 // BenchmarkGrowth compares the CPU time of gyre run for a scenario, and for one with ten times as much of something.
 // The ratio should be at most 15.
 func BenchmarkGrowth(b *testing.B) {
-	run := buildGyre(b)
 	for _, c := range append([]growthCase{
 		{"deletes", "reference", 80, func(n int) string {
 			return fmt.Sprintf("cluster controllers=3 routers=10\nservices %d on routers\n10m delete services on routers\n", n)
@@ -124,9 +118,9 @@ func BenchmarkGrowth(b *testing.B) {
 			var small, large time.Duration
 			for b.Loop() {
 				for range samples {
-					small += run(b, c.algorithm, c.scenario(c.size)+"settle 45m") / samples
+					small += measureRun(b, c.algorithm, c.scenario(c.size)+"settle 45m") / samples
 				}
-				large += run(b, c.algorithm, c.scenario(10*c.size)+"settle 45m")
+				large += measureRun(b, c.algorithm, c.scenario(10*c.size)+"settle 45m")
 			}
 			b.ReportMetric(small.Seconds()/float64(b.N), "cpu-s/small")
 			b.ReportMetric(large.Seconds()/float64(b.N), "cpu-s/large")
@@ -156,7 +150,6 @@ func BenchmarkSimulation(b *testing.B) {
 // BenchmarkVerdict compares the CPU time of gyre run with that of a process which runs BenchmarkSimulation once. The
 // ratio should be at most 1.5.
 func BenchmarkVerdict(b *testing.B) {
-	run := buildGyre(b)
 	self, err := os.Executable()
 	must(b, err)
 	var bare, whole time.Duration
@@ -164,7 +157,7 @@ func BenchmarkVerdict(b *testing.B) {
 		simulation := exec.Command(self, "-test.run=^$", "-test.bench=^BenchmarkSimulation$", "-test.benchtime=1x")
 		simulation.Env = append(os.Environ(), cmdtest.BeGyre+"=", "GOGC=400") // The command gyre has that GOGC.
 		bare += cpuTime(b, simulation)
-		whole += run(b, "ziti-2.1.0", leaderCrash)
+		whole += measureRun(b, "ziti-2.1.0", leaderCrash)
 	}
 	b.ReportMetric(bare.Seconds()/float64(b.N), "cpu-s/simulation")
 	b.ReportMetric(whole.Seconds()/float64(b.N), "cpu-s/verdict")
