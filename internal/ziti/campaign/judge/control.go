@@ -99,7 +99,13 @@ func (c *control) documentedBugs(property string) []attribution.Violation {
 		// The fixes of other bugs may remove it too, and must not take its name.
 		return c.ifFixesRemove(property, untoldDelete)
 	}
-	return c.ifFixesRemove(property, c.bugsBehindRetries(property)...)
+	bugs := c.bugsBehindRetries(property)
+	for _, bug := range bugs { // The others may harm only terminators for which nobody asks.
+		if alone := c.ifFixesRemove(property, bug); alone != nil {
+			return alone
+		}
+	}
+	return c.ifFixesRemove(property, bugs...)
 }
 
 // ifFixesRemove returns a violation for each of some documented bugs if their fixes make a property hold, or else nil.
