@@ -137,7 +137,7 @@ func TestRegistryOwesAVerdictUnlessNoRepairIsPossible(t *testing.T) {
 	}
 	for steps, isOwed := range map[string]bool{
 		"1m restart rtr1\nsettle 8m": true,
-		"1m disconnect rtr1->ctl2\n1m disconnect rtr1->ctl3\n70s leave ctl1\n2m restart rtr1\nsettle 45m": false,
+		"20s disconnect rtr1->ctl3\n30s leave ctl1\n30s crash ctl2\n40s restart rtr1\nsettle 45m": false,
 	} {
 		unknown := 0
 		for seed := sim.Seed(1); seed <= 5; seed++ {

@@ -167,7 +167,7 @@ func (d *Decision) dependsOnGap(v attribution.Violation) bool {
 }
 
 // isNotOwed reports whether a verdict is unknown for a reason other than the user's registry: no repair was possible,
-// or the release's own registry has no verdict either.
+// or the release's own registry has no verdict either in a scenario that Gyre has chosen, and so can lengthen.
 func (d *Decision) isNotOwed(v *verdict.Verdict) bool {
 	if v.Status != verdict.Unknown {
 		return false
@@ -175,7 +175,7 @@ func (d *Decision) isNotOwed(v *verdict.Verdict) bool {
 	// A registry has to repeat its requests while no repair is possible, so it cannot fall silent either.
 	prevents := func(other verdict.Verdict) bool { return other.NotOwed }
 	return v.NotOwed || v.Property == "no-storm" && slices.ContainsFunc(d.Outcome.Report.Verdicts, prevents) ||
-		d.control.run(0).Outcome.Report.Verdict(v.Property).Status == verdict.Unknown
+		d.policy.IsGenerated && d.control.run(0).Outcome.Report.Verdict(v.Property).Status == verdict.Unknown
 }
 
 func (d *Decision) isLikeRelease(v attribution.Violation) bool {
