@@ -691,7 +691,7 @@ bugs:
 
   - name: S39
     title: A controller drops data model changes that wait for a full send queue
-    withdrawn: Only the model drops a change after five seconds. OpenZiti waits for room in the queue.
+    withdrawn: Only an earlier model dropped a change after five seconds. OpenZiti waits for room in the queue.
     preconditions:
       - A router's connection stalls while more changes are made than its send queue holds.
     source:
@@ -825,7 +825,7 @@ bugs:
     title: A router cannot create a terminator whose legacy session is from a removed controller
     withdrawn: >-
       OpenZiti does not support legacy sessions in a cluster, and a real router closes such a program's connection within a
-      minute. Only the model repeats the create for ever.
+      minute. Only an earlier model repeated the create for ever.
     preconditions:
       - A program has a legacy session in a cluster, and the controller that issued it is removed.
     source:
