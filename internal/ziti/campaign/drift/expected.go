@@ -14,15 +14,18 @@ import (
 const nearbyEventsMax = 30_000_000
 
 // Expected compares a run with the expect blocks of its scenario. A violation that the run lacks is no mismatch if one
-// of the next judge.NearbySeeds has it. The runs with those seeds are returned as nearby. run makes the run of o with another
-// seed.
+// of the next judge.NearbySeeds has it. The runs with those seeds are returned as nearby. run makes the run of o with
+// another seed.
 func Expected(o *play.Outcome, run func(sim.Seed) (*play.Outcome, error)) (
 	mismatches []play.Mismatch, nearby []*play.Outcome, err error,
 ) {
 	isLost := func(m play.Mismatch) bool { return plan.Line{Text: m.Want}.Verdict() == verdict.Violated.String() }
 	mismatches = play.Mismatches(o)
 	var events uint64
-	for n := sim.Seed(1); n <= judge.NearbySeeds && events < nearbyEventsMax && slices.ContainsFunc(mismatches, isLost); n++ {
+	for n := sim.Seed(1); n <= judge.NearbySeeds && events < nearbyEventsMax; n++ {
+		if !slices.ContainsFunc(mismatches, isLost) {
+			break
+		}
 		other, err := run(o.Seed + n)
 		if err != nil {
 			return nil, nil, err
