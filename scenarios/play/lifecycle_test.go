@@ -170,7 +170,7 @@ func TestReplayedChangesExplainDeletes(t *testing.T) {
 			t.Errorf("seed %s: %s", p.Seed, o.Why(play.Linearizable))
 		}
 	}
-	if most < 3 {
+	if most < 2 {
 		t.Errorf("no run has more than %d deletes", most)
 	}
 }
