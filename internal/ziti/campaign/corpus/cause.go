@@ -112,10 +112,10 @@ func Attribute(e *corpusfile.Entry) []attribution.Violation {
 	return judge.Causes(o, play.Run, e.Property)
 }
 
-// isAttributable reports whether the violation in an entry can be attributed to a bug.
+// isAttributable reports whether the violation in an entry can be attributed to a bug. A failed assertion cannot.
 func isAttributable(e *corpusfile.Entry) bool {
 	a, err := plan.Algorithm(e.Algorithm)
-	return err == nil && attribution.Covers(a)
+	return err == nil && attribution.Covers(a) && e.Property != verdict.Fault
 }
 
 // An Index finds the corpus file that is about a violation. A file that records no cause is about every violation in
