@@ -179,10 +179,18 @@ func TestBugsOfTheControllersDoNotExcuseSimilarMistakes(t *testing.T) {
 
 // These ignore what the contract of a registry warns of.
 type (
-	hostsTwice    struct{ *registry }
-	deletesAtOnce struct{ *registry }
-	reusesIDs     struct{ *registry }
+	hostsTwice       struct{ *registry }
+	deletesAtOnce    struct{ *registry }
+	reusesIDs        struct{ *registry }
+	replacesAtAnEdit struct{ *registry }
 )
+
+func (r replacesAtAnEdit) Close(key hosting.Key) {
+	r.registry.Close(key)
+	for _, t := range r.terms {
+		t.isDeleteSent = t.isDeleteSent || t.key == key
+	}
+}
 
 func (r hostsTwice) Host(key hosting.Key) {
 	for _, t := range r.terms {
