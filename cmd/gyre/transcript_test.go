@@ -17,12 +17,12 @@ import (
 	"gyre/internal/testkit/longtest"
 )
 
-// TestModelCommandsMatchTranscripts compares the complete output of commands that run the model of OpenZiti.
-func TestModelCommandsMatchTranscripts(t *testing.T) {
+// TestHelpMatchesTranscripts compares the complete output of the help, the lists and the completions.
+func TestHelpMatchesTranscripts(t *testing.T) {
 	if runtime.GOOS == "windows" {
 		t.Skip("the transcripts have the paths and error messages of Unix")
 	}
-	checkTranscripts(t, "model", nil)
+	checkTranscripts(t, "help", nil)
 }
 
 // TestProgramCommandsMatchTranscripts builds a small program, and compares the complete output of the commands that
