@@ -43,26 +43,31 @@ func TestErrorThatPanicsIsBlamedOnItsCheck(t *testing.T) {
 func TestEventsOfACheckEndWithTheOneThatBreaksIt(t *testing.T) {
 	t.Chdir(t.TempDir())
 	var answered sim.Time
-	confirmedOnce := func(h *checker.History) error {
+	most := 1
+	confirmedRarely := func(h *checker.History) error {
 		confirmed := 0
 		for _, r := range h.Requests {
 			if r.Op == checker.OpCreate && r.Result == checker.ResultOK {
 				confirmed++
 			}
-			if confirmed == 2 {
+			if confirmed > most {
 				answered = r.Answered
-				return errors.New("a create was confirmed twice")
+				return errors.New("too many creates were confirmed")
 			}
 		}
 		return nil
 	}
 	s := gyretest.Scenario{
 		Text: "cluster controllers=1 routers=1\nservice web on rtr1\nsettle 45m", Version: "2.0.3", Seeds: 1,
-		Checks: []checker.Check{{Name: "mine", Func: confirmedOnce}},
+		Checks: []checker.Check{{Name: "mine", Func: confirmedRarely}},
 	}
 	r := run(t, s)
 	at := (time.Duration(answered) * time.Microsecond).Truncate(time.Millisecond)
-	r.expect(true, "until the check first fails", at.String()+" rtr1 hears from ctl1 that the create of rtr1#1 has succeeded reproduce")
+	r.expect(true, at.String()+" rtr1 hears from ctl1 that the create of rtr1#1 has succeeded reproduce")
+
+	t.Chdir(t.TempDir())
+	most, s.Text = 4, strings.Replace(s.Text, "settle", "1m restart rtr1 every=1m until=10m\nsettle", 1)
+	run(t, s).expect(true, "until the check first fails") // These events are too many to show.
 }
 
 func TestAlgorithmRefusesARegistryThatItCannotTake(t *testing.T) {

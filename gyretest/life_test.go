@@ -12,6 +12,7 @@ import (
 	"gyre/checker"
 	"gyre/gyretest"
 	"gyre/internal/testkit/check"
+	"gyre/internal/testkit/longtest"
 	"gyre/model"
 	"gyre/model/hosting"
 	"gyre/sim"
@@ -59,6 +60,7 @@ func savedText(t *testing.T) string {
 }
 
 func TestEachKindOfFixMakesTheTestGreenUntilTheBugReturns(t *testing.T) {
+	longtest.BeforeMerge(t, "its runs take seconds")
 	slo := outagesUpTo(30 * sim.Second)
 	for name, c := range map[string]struct {
 		broken gyretest.Scenario
@@ -161,6 +163,7 @@ func TestDamagedOriginIsRefused(t *testing.T) {
 }
 
 func TestShrunkScenarioHasTheCauseAndTheNames(t *testing.T) {
+	longtest.BeforeMerge(t, "its runs take seconds")
 	slo := outagesUpTo(30 * sim.Second)
 	twoServices := strings.Replace(deletedBesideCrash, "10m", "service till on rtr1\n10m", 1)
 	for name, c := range map[string]struct {

@@ -5,11 +5,13 @@ import (
 	"testing"
 
 	"gyre/internal/testkit/check"
+	"gyre/internal/testkit/longtest"
 )
 
 // A slow log makes the router host web again while its remove is unanswered, so it uses a random id. It then loses
 // that id: before the row exists, before it is validated, or afterwards. No client may see the terminator replaced.
 func TestRouterRecoversRandomID(t *testing.T) {
+	longtest.BeforeMerge(t, "its runs take seconds")
 	const text = "cluster controllers=%d routers=1\nservice web on rtr1\nseed %[2]d\n" +
 		"10s watch web every=200ms until=2m\n10s unbind web on rtr1\n10s lag controllers by=%[3]ds for=3m\n" +
 		"10s bind web on rtr1\n%[2]ds %[4]s\nsettle 10m"
@@ -30,7 +32,7 @@ func TestRouterRecoversRandomID(t *testing.T) {
 
 // After a start, the router has a data model from before the last change of the policies.
 func TestStaleDataModelReplacesNoTerminator(t *testing.T) {
-	const watched = "service web on rtr1\nseed %d\n15s watch web every=500ms until=4m\n" +
+	const watched = "service web on rtr1\nseed %d\n10s elect ctl1\n15s watch web every=500ms until=4m\n" +
 		"15s retire web on rtr1\n%s\nsettle 20m"
 	const restart = "45s host web on rtr1\n55s restart rtr1 down=1s"
 	for name, steps := range map[string]string{

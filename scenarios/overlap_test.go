@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"gyre/internal/testkit/check"
+	"gyre/internal/testkit/longtest"
 	"gyre/internal/ziti/testkit/plantest"
 )
 
@@ -126,6 +127,7 @@ func TestIdealTakesASuccessThatComesAfterItsTimeout(t *testing.T) {
 
 // ctl2 has the entry that removes ctl1, but forgets in its restart that this is committed.
 func TestLastVoterIsElectedWithoutHearingOfTheCommit(t *testing.T) {
+	longtest.BeforeMerge(t, "its runs take seconds")
 	const text = "cluster controllers=2 routers=1\nservice web on rtr1\nseed 1\n1s elect ctl1\n" +
 		"20s lag ctl2 by=5s for=3s\n20s leave ctl1\n21s restart controllers down=15s\n1m host db on rtr1\nsettle 45m"
 	check.Equal(t, "creates", runTextWith(t, "ziti-fixed", text).Report.Creates, 2)

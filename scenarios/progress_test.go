@@ -71,6 +71,7 @@ func TestBusyLogOwesOnlyProgress(t *testing.T) {
 }
 
 func TestSlowDiskExcusesNeitherAStallNorASpin(t *testing.T) {
+	longtest.BeforeMerge(t, "its runs take seconds")
 	const cluster = "cluster controllers=3 routers=2\nservice web on rtr1\nseed 1\nset apply-cost=400ms\n"
 	edits := "services 10 on rtr2\n"
 	for n := range 10 { // They keep the log busy for an hour.

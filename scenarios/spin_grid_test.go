@@ -185,6 +185,7 @@ func TestFrequentChangesAloneAreNoSpin(t *testing.T) {
 
 // The router gives up each terminator while its create is under way, and sends the deletes only after an answer.
 func TestProgramThatRebindsFasterThanItsCreatesDoesNotSpin(t *testing.T) {
+	longtest.BeforeMerge(t, "its runs take seconds")
 	c := gridCase{isProgram: true, change: "rebind sdk1", controllers: 5, latency: time.Millisecond,
 		period: 100 * time.Millisecond, seed: 5181}
 	if o, _ := c.run(t, "ziti-2.1.0"); o.Breaks("no-spin") {

@@ -79,7 +79,7 @@ func searchVersion(t *testing.T, a model.Algorithm) {
 }
 
 // versionSeeds is the size of the sample for an old version, in which about every third seed has a failure to shrink.
-const versionSeeds = 10
+const versionSeeds = 15
 
 func testCommand(t *testing.T, a model.Algorithm, flags string) string {
 	return fmt.Sprintf("go test ./scenarios -run %s -gyre.algorithm=%s %s", t.Name(), a.FullName(), flags)

@@ -12,12 +12,12 @@ import (
 // steps runs a cluster of three controllers and a router without randomness in network and handlers. Terminators are
 // created and deleted, with long pauses. It watches the steps of two controllers. forget may hide a part of their
 // canonical state.
-func steps(t *testing.T, release model.Release,
+func steps(t *testing.T, release model.Release, seed sim.Seed,
 	forget func(c *controller) (restore func())) *samestate.Steps[model.Msg] {
 	t.Helper()
 	seen := samestate.New[model.Msg]()
 	cfg := testConfig(release)
-	cfg.Params.Jitter, cfg.Params.HandlerMax = 0, cfg.Params.HandlerMin
+	cfg.Seed, cfg.Params.Jitter, cfg.Params.HandlerMax = seed, 0, cfg.Params.HandlerMin
 	cfg.Names.Nodes = []string{"", "ctl1", "ctl2", "ctl3", "rtra"}
 	cfg.Routers = []sim.NodeID{rtr4}
 	cfg.Genesis = []model.Entry{{Verb: model.Bind, Service: web, Router: rtr4, N: 1},
@@ -65,7 +65,7 @@ func steps(t *testing.T, release model.Release,
 // then.
 func TestSameStateSameSteps(t *testing.T) {
 	for _, release := range []model.Release{model.Ziti100, model.Ziti118, model.Ziti210} {
-		s := steps(t, release, nil)
+		s := steps(t, release, 7, nil)
 		if len(s.Differed) > 0 || s.Repeated < 100 {
 			t.Errorf("%d: %d steps repeated, %d differed: %s", release, s.Repeated, len(s.Differed), s.Differed)
 		}
@@ -74,14 +74,17 @@ func TestSameStateSameSteps(t *testing.T) {
 
 // TestForgottenRowsAreSeen: the check notices a canonical state without the rows that wait for validation.
 func TestForgottenRowsAreSeen(t *testing.T) {
-	s := steps(t, model.Ziti210, func(c *controller) func() {
+	forget := func(c *controller) func() {
 		was := slices.Clone(c.validator.pendingByRouter)
 		for i := range c.validator.pendingByRouter {
 			c.validator.pendingByRouter[i].list, c.validator.pendingByRouter[i].position = nil, nil
 		}
 		return func() { copy(c.validator.pendingByRouter, was) }
-	})
-	if len(s.Differed) == 0 {
-		t.Errorf("%d steps repeated, and none differed", s.Repeated)
 	}
+	for seed := range sim.Seed(20) {
+		if len(steps(t, model.Ziti210, seed, forget).Differed) > 0 {
+			return
+		}
+	}
+	t.Error("no repeated step has differed")
 }

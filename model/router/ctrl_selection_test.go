@@ -34,9 +34,10 @@ func TestMapCopyRotatesControllers(t *testing.T) {
 		cfg.Seed = seed
 		maker, _ := fakes()
 		b := newBench(t, cfg, maker)
+		drawn := b.r.mapOrderRNG.Drawn()
 		b.connect(3)
 		b.connect(1)
-		if b.r.mapOrderRNG.Drawn() != 0 {
+		if b.r.mapOrderRNG.Drawn() != drawn {
 			t.Fatal("two controllers have one order")
 		}
 		b.connect(2)

@@ -3,6 +3,7 @@ package play_test
 import (
 	"errors"
 	"fmt"
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -44,8 +45,10 @@ func TestHistoryKnowsNoExcuse(t *testing.T) {
 			long = append(long, fmt.Sprintf("%s@%s %dm+%dm", o.Service, o.Controller, o.From/sim.Time(sim.Minute), minutes))
 		}
 	}
-	if want := []string{"web@ctl3 10m+5m", "web@ 20m+2m", "web@ 30m+1m", "web@ 40m+45m"}; !slices.Equal(long, want) {
-		t.Errorf("have the outages %q, want %q", long, want)
+	// The router may wait for up to a minute before it dials ctl3 again.
+	const want = `^web@ctl3 10m\+[56]m web@ 20m\+2m web@ 30m\+[12]m web@ 40m\+45m$`
+	if !regexp.MustCompile(want).MatchString(strings.Join(long, " ")) {
+		t.Errorf("have the outages %q, want %s", long, want)
 	}
 	last, outage := h.Terminators[len(h.Terminators)-1], h.Outages[len(h.Outages)-1]
 	if last.DeletedBy != "operator" || outage.From != last.Deleted || outage.To != h.End || !h.Outages[0].Initial {

@@ -1,12 +1,12 @@
 package play_test
 
 import (
-	"fmt"
 	"os"
 	"testing"
 
 	"gyre/checker/verdict"
 	"gyre/internal/ziti/testkit/plantest"
+	"gyre/scenarios/plan"
 	"gyre/scenarios/play"
 )
 
@@ -55,7 +55,7 @@ seed 4
 
 // The router takes its policies from a controller that has left the cluster, in some of these seeds.
 func TestChannelToANonMemberExcusesAnOutageOnlyWhileItLasts(t *testing.T) {
-	const start = "# a controller that has left.\n\ncluster controllers=2 routers=1\nservices 2 on rtr1\nseed %d\n\n" +
+	const start = "# a controller that has left.\n\ncluster controllers=2 routers=1\nservices 2 on rtr1\nseed 3\n\n" +
 		"6m22s leave ctl1\n6m24s disconnect rtr1->ctl1\n7m24s connect rtr1->ctl1\n"
 	const deletion = "9m delete svc1 on rtr1\n12m settle 1s\n" // the release does not create it again (S03)
 	for _, c := range []struct {
@@ -66,13 +66,14 @@ func TestChannelToANonMemberExcusesAnOutageOnlyWhileItLasts(t *testing.T) {
 		{"8m disconnect rtr1->ctl1\n" + deletion, verdict.Violated},
 		{"8m join ctl1\n" + deletion, verdict.Violated},
 	} {
-		for seed := 3; seed <= 4; seed++ {
-			p := plantest.Parse(t, fmt.Sprintf(start, seed)+c.steps)
+		plantest.FindSeed(t, plantest.Parse(t, start+c.steps), func(p *plan.Plan) bool {
 			o := plantest.Play(t, p, "ziti-2.1.0", play.Options{Lean: true, NoDigest: true})
-			if v := o.Report.Verdict("reachable"); v.Status != c.want {
-				t.Errorf("%s (%s), want %s:\n%s", v.Status, v.Text, c.want, p)
+			v := o.Report.Verdict("reachable")
+			if v.Status != c.want && (v.Status != verdict.Holds || c.want != verdict.Unknown) {
+				t.Fatalf("%s (%s), want %s:\n%s", v.Status, v.Text, c.want, p)
 			}
-		}
+			return v.Status == c.want
+		})
 	}
 }
 

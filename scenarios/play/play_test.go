@@ -3,6 +3,7 @@ package play_test
 import (
 	"fmt"
 	"regexp"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -13,6 +14,7 @@ import (
 	"gyre/internal/zitibase/steering"
 	"gyre/model"
 	"gyre/scenarios"
+	"gyre/scenarios/plan"
 	"gyre/scenarios/play"
 	"gyre/sim"
 )
@@ -176,12 +178,18 @@ seed 1080007
 15s      crash leader
 1m21s400ms settle 1s
 `)
-	out, text := plantest.Trace(t, p, "reference", false)
-	if v := out.Report.Verdict("session-reads"); v.Status == verdict.Violated ||
-		!strings.Contains(text, "change-set web req=1 index=10") ||
-		!strings.Contains(text, "data-state full req=14 index=8 ") {
-		t.Errorf("%s\n%s", v.Text, text)
-	}
+	arrival := regexp.MustCompile(`rtr9  < (change-set|data-state) .*req=(\d+) `)
+	plantest.FindSeed(t, p, func(p *plan.Plan) bool {
+		out, text := plantest.Trace(t, p, "reference", false)
+		if v := out.Report.Verdict("session-reads"); v.Status == verdict.Violated {
+			t.Fatalf("%s\n%s", v.Text, text)
+		}
+		// After the pause, the router gets changes for one subscription, and then the whole state for another.
+		_, text, _ = strings.Cut(text, " 1m21.4")
+		got := arrival.FindAllStringSubmatch(text, -1)
+		return len(got) > 1 && got[0][1] == "change-set" &&
+			slices.ContainsFunc(got, func(m []string) bool { return m[1] == "data-state" && m[2] != got[0][2] })
+	})
 }
 
 // noted counts notes; want says which.

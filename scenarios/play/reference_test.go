@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"gyre/checker/verdict"
+	"gyre/internal/testkit/longtest"
 	"gyre/internal/ziti/testkit/plantest"
 	"gyre/internal/zitibase/steering"
 	"gyre/model"
@@ -31,6 +32,7 @@ func (*establishWatch) Event(sim.Time, sim.Outside)            {}
 // The times are virtual. They are compared as means, because the reference spreads its retries over a second after an
 // election, and a release whose retries happen to meet the new leader can win a single run by that much.
 func TestReferenceIsNoSlowerThanTheNewestRelease(t *testing.T) {
+	longtest.BeforeMerge(t, "its runs take seconds")
 	const terminators, seeds = 100, 5
 	establishedAt := func(algorithm, scenario string) sim.Time {
 		watch := &establishWatch{first: map[model.ServiceID]sim.Time{}}

@@ -28,8 +28,9 @@ const clockSteps = "../../../../scenarios/first/clock-steps.txt"
 func TestGivenScenarioHasTheVerdictOfGyreRun(t *testing.T) {
 	hidden, err := os.ReadFile(clockSteps)
 	check.Must(t, err)
-	scenarios := []*plan.Plan{plantest.Parse(t, string(hidden))}
-	for seed := range longtest.Or[sim.Seed](4, 25) {
+	const undecided = "cluster controllers=1 routers=1\nservice web on rtr1\nseed 1\n1m delete web on rtr1\nsettle 10s"
+	scenarios := []*plan.Plan{plantest.Parse(t, string(hidden)), plantest.Parse(t, undecided)}
+	for seed := range longtest.Or[sim.Seed](2, 25) {
 		p := generate.Plan(seed+1, generate.Config{Controllers: 3, Routers: 2, Services: 3, Cards: 4, OneRelease: true})
 		if seed%4 == 3 {
 			p.Settle = sim.Millisecond

@@ -15,9 +15,11 @@ import (
 	"gyre/cmd/gyre/internal/cmdtest"
 	"gyre/cmd/gyre/internal/command"
 	"gyre/internal/display"
+	"gyre/internal/testkit/check"
 	"gyre/internal/testkit/longtest"
 	"gyre/internal/ziti/campaign/corpus"
 	"gyre/internal/ziti/campaign/replay"
+	"gyre/internal/ziti/testkit/plantest"
 	"gyre/scenarios"
 	"gyre/scenarios/corpusfile"
 	"gyre/scenarios/plan"
@@ -110,6 +112,15 @@ func TestTrackRecord(t *testing.T) {
 	}
 }
 
+// withViolatingSeed writes a copy of a recording whose seed has the recorded violation, and returns its path.
+func withViolatingSeed(t *testing.T, name string) string {
+	e, path := entries(t)[name], filepath.Join(t.TempDir(), name)
+	e.Plan = plantest.Violating(t, e.Plan, e.Algorithm, e.Property)
+	e.Seed = e.Plan.Seed.String()
+	check.Must(t, os.WriteFile(path, []byte(e.String()), 0o666))
+	return path
+}
+
 // change writes a changed copy of a corpus file.
 func change(t *testing.T, dir, name string, pairs ...string) string {
 	t.Helper()
@@ -137,14 +148,15 @@ var lostSpin = []string{"10s      break", "1s       break", "settle 15s", "settl
 // TestSavedFailureWorksAsScenario: what a campaign has saved is a scenario, too, and a trace shows the version in which
 // it fails.
 func TestSavedFailureWorksAsScenario(t *testing.T) {
-	const file = "ziti-1.8.0-converges-dropped-delete.trace"
-	path := filepath.Join(corpusDir, file)
+	path := withViolatingSeed(t, "ziti-1.8.0-converges-dropped-delete.trace")
+	saved, err := corpus.Read(path)
+	check.Must(t, err)
 	stdout, stderr, code := cmdtest.Run(t, "run", path, "-a", "ziti-1.8.0,ziti-2.1.0")
 	if code != command.ExitViolated || stderr != "" || !strings.Contains(stdout, "never converges  ziti-1.8.0\nconverges        ziti-2.1.0\n") {
 		t.Errorf("exit code %d\n%s%s", code, stdout, stderr)
 	}
 	stdout, stderr, code = cmdtest.Run(t, "trace", path, "--to", "1s")
-	if code != command.ExitOK || stderr != "" || !strings.Contains(stdout, "  ziti-1.8.0  seed "+entries(t)[file].Seed+"\n") {
+	if code != command.ExitOK || stderr != "" || !strings.Contains(stdout, "  ziti-1.8.0  seed "+saved.Seed+"\n") {
 		t.Errorf("exit code %d\n%s%s", code, stdout, stderr)
 	}
 }
@@ -209,10 +221,10 @@ func TestReplayUpdate(t *testing.T) {
 	if stdout, _, code := cmdtest.Run(t, "replay", "--update", drifted); code != command.ExitOK || !strings.Contains(stdout, "updated") {
 		t.Errorf("exit code %d\n%s", code, stdout)
 	}
-	want, _ := os.ReadFile(filepath.Join(corpusDir, spinFile))
-	if have, _ := os.ReadFile(drifted); string(have) != string(want) {
-		t.Errorf("have\n%s\nwant\n%s", have, want)
+	if have := cmdtest.ContentOf(t, drifted); strings.Contains(have, "0123456789abcdef") || strings.Contains(have, "\nold\n") {
+		t.Errorf("the digest or the trace is still the old one:\n%s", have)
 	}
+	expectOutput(t, []string{"replay", drifted}, command.ExitOK, "1 as recorded")
 	for _, path := range []string{
 		change(t, dir, "lost.trace", lostSpin...), change(t, dir, "weaker.trace", "closure", "lasso"),
 	} {

@@ -44,8 +44,18 @@ func runAsJSON(t *testing.T, args ...string) (run runreport.RunJSON, code int) {
 }
 
 func TestEverySeedOfARangeDecidesTheExitCode(t *testing.T) {
-	run, code := runAsJSON(t, "run", saveScenario(t, sometimesSpins), "-a", "1.1.15", "--seeds", "1..2")
-	check.Equal(t, "exit code, status and seed", fmt.Sprint(code, " ", run.Status, " ", run.Seed), "1 violated 2")
+	file := saveScenario(t, sometimesSpins)
+	runWith := func(first, last int) string {
+		run, code := runAsJSON(t, "run", file, "-a", "1.1.15", "--seeds", fmt.Sprint(first, "..", last))
+		return fmt.Sprint(code, " ", run.Status, " ", run.Seed)
+	}
+	for seed := 1; seed < 50; seed++ {
+		if next := fmt.Sprint("1 violated ", seed+1); runWith(seed, seed)[0] == '0' && runWith(seed+1, seed+1) == next {
+			check.Equal(t, "exit code, status and seed", runWith(seed, seed+1), next)
+			return
+		}
+	}
+	t.Error("no failing seed follows a passing one")
 }
 
 func TestRatesAreThoseOfSingleRuns(t *testing.T) {

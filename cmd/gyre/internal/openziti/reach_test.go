@@ -1,6 +1,7 @@
 package openziti_test
 
 import (
+	"regexp"
 	"strings"
 	"testing"
 
@@ -15,16 +16,15 @@ func TestOutOfReach(t *testing.T) {
 		args  string
 		wants []string
 	}{
-		{"run " + file + " -a ziti-2.1.0 --measure", []string{
-			"Clients could not reach web for 10m34s", "  10m34.4s"}}, // the property and the measurement agree
+		{"run " + file + " -a ziti-2.1.0 --measure", []string{`Clients could not reach web for 1[01]m`, `  1[01]m[\d.]+s`}},
 		{"matrix " + file + " --seeds 1", []string{"\nreach: reachable  "}},
-		{"matrix measure " + file + " --seeds 1", []string{"reachable 1/1  ", "  10m10s (1)  "}},
+		{"matrix measure " + file + " --seeds 1", []string{"reachable 1/1  ", `  1[01]m\d+s \(1\)  `}},
 		{"sweep " + file + " --x latency=5ms,20ms --seeds 1 -a ziti-2.1.0", []string{
 			"\n  CC\n", "\nC  clients cannot reach a service\n"}},
 	} {
 		stdout, stderr, _ := cmdtest.Run(t, strings.Fields(c.args)...)
 		for _, want := range c.wants {
-			if stderr != "" || !strings.Contains(stdout, want) {
+			if stderr != "" || !regexp.MustCompile(want).MatchString(stdout) {
 				t.Errorf("gyre %s: want %q, have\n%s%s", c.args, want, stdout, stderr)
 			}
 		}

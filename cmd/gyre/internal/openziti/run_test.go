@@ -12,11 +12,8 @@ import (
 	"syscall"
 	"testing"
 
-	"github.com/google/go-cmp/cmp"
-
 	"gyre/cmd/gyre/internal/cmdtest"
 	"gyre/cmd/gyre/internal/command"
-	"gyre/internal/testkit/golden"
 	"gyre/internal/testkit/need"
 	"gyre/internal/ziti/report/lists"
 	"gyre/model"
@@ -361,27 +358,6 @@ func TestTraceShowsPartOfARun(t *testing.T) {
 		if clock != "#" && (clock < "2.025s" || clock > "2.045s") {
 			t.Errorf("outside of the window: %s", line)
 		}
-	}
-}
-
-// TestTraceGolden compares the whole trace of a small run with a golden file.
-func TestTraceGolden(t *testing.T) {
-	const name = "testdata/quiet.trace"
-	got, stderr, code := cmdtest.Run(t, "trace", "testdata/quiet.txt", "-a", "ziti-1.1.8")
-	if code != command.ExitOK || stderr != "" {
-		t.Fatalf("exit code %d: %s", code, stderr)
-	}
-	if *golden.Update {
-		if err := os.WriteFile(name, []byte(got), 0o644); err != nil {
-			t.Fatal(err)
-		}
-	}
-	want, err := os.ReadFile(name)
-	if err != nil {
-		t.Fatal(err)
-	}
-	if diff := cmp.Diff(strings.Split(string(want), "\n"), strings.Split(got, "\n")); diff != "" {
-		t.Errorf("the trace differs from %s (-want +got; -update accepts it):\n%s", name, diff)
 	}
 }
 

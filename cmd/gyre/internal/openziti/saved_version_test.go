@@ -15,6 +15,7 @@ import (
 	"gyre/internal/testkit/check"
 	"gyre/internal/testkit/longtest"
 	"gyre/internal/ziti/campaign/corpus"
+	"gyre/internal/ziti/testkit/plantest"
 	"gyre/model"
 	"gyre/scenarios/plan"
 	"gyre/scenarios/play"
@@ -184,8 +185,9 @@ func TestSearchOfAVersionSavesNothingThatDependsOnAGap(t *testing.T) {
 
 func TestFileOfAGoTestRunsInTheVersionThatIsAskedFor(t *testing.T) {
 	const header = "# TestOwn replays this scenario before it tries seeds.\n"
-	const spin = "cluster controllers=2 routers=1\nservice web on rtr1\nseed 1\nlink rtr1->ctl1 latency=8ms\n" +
-		"5s disconnect rtr1->ctl2\n10s connect rtr1->ctl2\n20s settle 1s\n"
+	p := plantest.Parse(t, "cluster controllers=2 routers=1\nservice web on rtr1\nseed 1\nlink rtr1->ctl1 latency=8ms\n"+
+		"5s disconnect rtr1->ctl2\n10s connect rtr1->ctl2\n20s settle 1s\n")
+	spin := plantest.Violating(t, p, "1.2.2", "no-spin").String()
 	inDirWithScenario(t, header+"cause: no-spin\n"+spin)
 	mustPrint(t, "run s.txt -a 1.2.2", 1, "(no-spin in 1.2.2)")
 	mustPrint(t, "run s.txt -a 2.0.3", 0, "converges")

@@ -8,11 +8,17 @@ import (
 	"strings"
 	"testing"
 
+	"gyre/checker/verdict"
 	"gyre/cmd/gyre/internal/cmdtest"
 	"gyre/cmd/gyre/internal/command"
+	"gyre/internal/testkit/check"
 	"gyre/internal/testkit/longtest"
 	"gyre/internal/ziti/report/runreport"
+	"gyre/internal/ziti/testkit/plantest"
 	"gyre/scenarios"
+	"gyre/scenarios/plan"
+	"gyre/scenarios/play"
+	"gyre/sim"
 )
 
 // shorter writes a built-in scenario with a shorter settle phase to a file, and returns its path.
@@ -35,7 +41,7 @@ func TestVerifyAcceptsOnlyUntamperedCertificates(t *testing.T) {
 	cmdtest.OneGoroutine(t, "it runs one run after the other")
 	dir := t.TempDir()
 	path := filepath.Join(dir, "spin.cert")
-	lasso := shorter(t, "spin-lasso", "3m") // by then the loop has closed
+	lasso := shortLasso(t)
 	out, errs, code := cmdtest.Run(t, "run", lasso, "-a", "ziti-1.0.0", "--certificate", path)
 	if code != command.ExitOK || !strings.Contains(out, "certificate of ziti-1.0.0 written to ") {
 		t.Fatalf("exit code %d\n%s%s", code, out, errs)
@@ -130,8 +136,20 @@ func TestCertificateIsWrittenForALaterRun(t *testing.T) {
 	t.Parallel()
 	cmdtest.OneGoroutine(t, "it runs one release after the other")
 	path := filepath.Join(t.TempDir(), "spin.cert")
-	out, errs, _ := cmdtest.Run(t, "run", shorter(t, "spin-lasso", "3m"), "-a", "ziti-2.1.0,ziti-1.0.0", "--certificate", path)
+	out, errs, _ := cmdtest.Run(t, "run", shortLasso(t), "-a", "ziti-2.1.0,ziti-1.0.0", "--certificate", path)
 	if _, err := os.Stat(path); err != nil || !strings.Contains(out, "certificate of ziti-1.0.0 written to ") {
 		t.Errorf("%v\n%s%s", err, out, errs)
 	}
+}
+
+// shortLasso writes spin-lasso to a file, with a seed in which its state repeats within three minutes.
+func shortLasso(t *testing.T) string {
+	p := plantest.Builtin(t, "spin-lasso")
+	p.Settle = 3 * sim.Minute
+	p = plantest.FindSeed(t, p, func(p *plan.Plan) bool {
+		return plantest.Play(t, p, "ziti-1.0.0", play.Options{}).Report.Verdict("no-spin").Rung == verdict.Lasso
+	})
+	path := filepath.Join(t.TempDir(), "spin-lasso.txt")
+	check.Must(t, os.WriteFile(path, []byte(p.String()), 0o644))
+	return path
 }

@@ -29,6 +29,15 @@ func algorithm(t *testing.T, name string) model.Algorithm {
 	return a
 }
 
+// attributeFailure is attribute with the first seed that violates the given properties, or without those, any.
+func attributeFailure(t *testing.T, algorithmName, text string, properties ...string) string {
+	t.Helper()
+	return attribute(t, algorithmName, plantest.FindSeed(t, plantest.Parse(t, text), func(p *plan.Plan) bool {
+		o := plantest.Play(t, p, algorithmName, play.Options{NoDigest: true, Lean: true, Hush: true})
+		return o.Violated() != nil && !slices.ContainsFunc(properties, func(name string) bool { return !o.Breaks(name) })
+	}).String())
+}
+
 // attribute runs a scenario and returns its violations as property=bug.
 func attribute(t *testing.T, algorithmName, text string) string {
 	t.Helper()
@@ -93,7 +102,8 @@ func TestDocumentedScenarioBelongsToItsBug(t *testing.T) {
 		if slices.Contains(ofNewestRelease, name) {
 			release = "ziti-2.1.0-pre4"
 		}
-		if got := attribute(t, release, readSuspect(t, name)); !slices.Contains(strings.Fields(got), want) {
+		property, _, _ := strings.Cut(want, "=")
+		if got := attributeFailure(t, release, readSuspect(t, name), property); !slices.Contains(strings.Fields(got), want) {
 			t.Errorf("%s: got %q, want %s among them", name, got, want)
 		}
 	}
@@ -101,6 +111,7 @@ func TestDocumentedScenarioBelongsToItsBug(t *testing.T) {
 
 // With other seeds, the router loses the create and not only its answer. That is an outage, and belongs to another bug.
 func TestLostAnswerToAProgramsCreateBelongsToS57(t *testing.T) {
+	longtest.BeforeMerge(t, "its runs take seconds")
 	text, count := readSuspect(t, "S57"), 0
 	for seed := 1; seed <= 10; seed++ {
 		switch got := attribute(t, "ziti-2.1.0", strings.Replace(text, "seed 17", fmt.Sprint("seed ", seed), 1)); {
@@ -138,7 +149,7 @@ func TestEveryKnownBugIsDocumented(t *testing.T) {
 func TestSwitchedOnBugIsRegressionEvenIfAKnownFixHidesIt(t *testing.T) {
 	for _, bug := range []model.Bug{model.B24, model.B32} {
 		story, _ := scenarios.Load(bug.Info().Scenario)
-		got := attribute(t, "ziti-2.1.0+"+bug.String(), story.Text)
+		got := attributeFailure(t, "ziti-2.1.0+"+bug.String(), story.Text)
 		if want := bug.Info().Property + "=" + bug.String(); !strings.Contains(got, want) || Named(bug.String()).Known != "" {
 			t.Errorf("got %q, want %s, which must not be known", got, want)
 		}
@@ -148,7 +159,7 @@ func TestSwitchedOnBugIsRegressionEvenIfAKnownFixHidesIt(t *testing.T) {
 const header = "# test: a scenario.\n\ncluster controllers=1 routers=1\n"
 
 func TestTwoBugsOfOneScenarioAreBothFound(t *testing.T) {
-	got := attribute(t, "ziti-2.1.0", header+"service web on rtr1\nservice db on rtr1\nseed 1\n\n"+
+	got := attributeFailure(t, "ziti-2.1.0", header+"service web on rtr1\nservice db on rtr1\nseed 1\n\n"+
 		"1m delete web on rtr1\n2m read-only on\n2m1s read-only off\n3m bind mail on rtr1\n3m5s allow mail on rtr1\nsettle 30m\n")
 	if want := "converges=S03 no-missing=S03 agree=S03 reachable=S03 reachable=S33"; got != want {
 		t.Errorf("got %q, want %q", got, want)
@@ -173,7 +184,7 @@ func TestFixThatAnotherFixMasksIsFound(t *testing.T) {
 }
 
 func TestGapAfterAnEditBelongsToS31(t *testing.T) {
-	got := attribute(t, "ziti-2.1.0", header+"service web on rtr1\nseed 1\n\n"+
+	got := attributeFailure(t, "ziti-2.1.0", header+"service web on rtr1\nseed 1\n\n"+
 		"50s watch web every=500ms until=1m10s\n1m touch web\nsettle 30m\n")
 	if got != "linearizable=S31" {
 		t.Errorf("got %q", got)
@@ -181,7 +192,7 @@ func TestGapAfterAnEditBelongsToS31(t *testing.T) {
 }
 
 func TestOlderReleaseHasNoKnownBugs(t *testing.T) {
-	got := attribute(t, "ziti-1.0.0", header+"service web on rtr1\nseed 1\n\n1m delete web on rtr1\nsettle 45m\n")
+	got := attributeFailure(t, "ziti-1.0.0", header+"service web on rtr1\nseed 1\n\n1m delete web on rtr1\nsettle 45m\n")
 	if !strings.Contains(got, "no-missing=") || strings.Contains(got, "S03") {
 		t.Errorf("got %q, want no-missing without a bug", got)
 	}
@@ -207,7 +218,7 @@ func TestSteadyProgressWithAShortTimeoutNeedsNoExcuse(t *testing.T) {
 
 // The scenario's own limit cannot be kept, whatever is fixed.
 func TestUnexplainedOutageHasItsSymptomAsCause(t *testing.T) {
-	got := attribute(t, "ziti-2.1.0", header+"service web on rtr1\nseed 1\nset reachable-within=20s\n\n"+
+	got := attributeFailure(t, "ziti-2.1.0", header+"service web on rtr1\nseed 1\nset reachable-within=20s\n\n"+
 		"1m cut rtr1<->ctl1\n3m heal\nsettle 30m\n")
 	if got != "reachable=established" {
 		t.Errorf("got %q", got)
@@ -217,7 +228,7 @@ func TestUnexplainedOutageHasItsSymptomAsCause(t *testing.T) {
 // Behind slow controllers, the gap of two seconds that an edit leaves (S31) becomes a long outage. That bug is
 // not documented to cause outages.
 func TestFailureThatOnlyAnUnlistedFixRemovesIsKnownWithoutAName(t *testing.T) {
-	got := attribute(t, "ziti-2.1.0", "cluster controllers=1 routers=1\nservice web on rtr1\nset reachable-within=15s\n"+
+	got := attributeFailure(t, "ziti-2.1.0", "cluster controllers=1 routers=1\nservice web on rtr1\nset reachable-within=15s\n"+
 		"1m lag ctl1 by=8s for=1m\n1m touch web\n1m touch-identity rtr1\nsettle 45m\n")
 	if got != "reachable=unnamed" {
 		t.Errorf("got %q", got)
@@ -295,7 +306,7 @@ func TestOlderNodeExcusesOnlyWhatTheNewestReleaseLacks(t *testing.T) {
 	// The newest release on the third router does not remove the violation of twins.
 	const twins = "# twins\ncluster controllers=1 routers=3\nservice web on rtr1\ntwin rtr2 of rtr1\n" +
 		"version rtr3 ziti-1.8.0\nseed 6\nsettle 10m\n"
-	if got := attribute(t, "ziti-2.1.0", twins); got == "" || strings.Contains(got, "older-release") {
+	if got := attributeFailure(t, "ziti-2.1.0", twins); got == "" || strings.Contains(got, "older-release") {
 		t.Errorf("got %q", got)
 	}
 }
@@ -306,7 +317,7 @@ func TestOlderRouterSharesADocumentedBug(t *testing.T) {
 		"0s bind web on rtr1\n160s bind db on rtr1\n184s allow web on rtr1\nsettle 61s",
 		"39s bind web on rtr1\n216s touch web\n221s allow web on rtr1\nsettle 5m",
 	} {
-		got := attribute(t, "ziti-2.1.0", "cluster controllers=1 routers=1\nseed 1\nversion rtr1 ziti-1.4.0\n"+steps)
+		got := attributeFailure(t, "ziti-2.1.0", "cluster controllers=1 routers=1\nseed 1\nversion rtr1 ziti-1.4.0\n"+steps)
 		if got != "reachable=older-release" {
 			t.Errorf("got %q for\n%s", got, steps)
 		}
@@ -316,7 +327,7 @@ func TestOlderRouterSharesADocumentedBug(t *testing.T) {
 // Without any fix, the edit would bring the terminator back. The router has the fix that stops that, and the old
 // controller lacks the one that tells it of the delete.
 func TestOlderControllerSharesABugThatAnotherHides(t *testing.T) {
-	got := attribute(t, "ziti-fixed", "cluster controllers=1 routers=1\nservice web on rtr1\nseed 1\n"+
+	got := attributeFailure(t, "ziti-fixed", "cluster controllers=1 routers=1\nservice web on rtr1\nseed 1\n"+
 		"version controllers ziti-1.8.0\n5m delete web on rtr1\n5m touch web\nsettle 20m")
 	if got != "reachable=older-release" {
 		t.Errorf("got %q", got)
@@ -328,7 +339,7 @@ func TestFollowerThatKnowsTheLeaderCanStillBeStale(t *testing.T) {
 		"seed 100\n1s elect ctl3\n50s deny web on sdk1\n51s restart rtr1\n63s restart ctl1 down=27s\n72s allow web on sdk1",
 		"seed 2314\n1s elect ctl1\n50s deny web on sdk1\n51s restart sdk1\n65s pause ctl1 for=33s\n75s allow web on sdk1",
 	} {
-		got := attribute(t, "ziti-2.1.0", "cluster controllers=3 routers=1\nsdk web via rtr1\n"+steps+"\nsettle 5m")
+		got := attributeFailure(t, "ziti-2.1.0", "cluster controllers=3 routers=1\nsdk web via rtr1\n"+steps+"\nsettle 5m")
 		if got != "reachable=S54" {
 			t.Errorf("got %q for\n%s", got, steps)
 		}
@@ -348,7 +359,7 @@ func TestControllerThatLeavesWhileAProgramHosts(t *testing.T) {
 		{"a group has the issuer", legacy + "30s disconnect rtr1->followers\n30s disconnect rtr1->leader\n" +
 			"30s connect rtr1->ctl2\n1m restart sdk1", "no-missing=legacy-session"},
 	} {
-		got := attribute(t, "ziti-2.1.0", "cluster controllers=3 routers=1\n"+c.scenario+"\nsettle 30m\n")
+		got := attributeFailure(t, "ziti-2.1.0", "cluster controllers=3 routers=1\n"+c.scenario+"\nsettle 30m\n")
 		if !slices.Contains(strings.Fields(got), c.want) || strings.Contains(got+" ", "= ") {
 			t.Errorf("%s: got %q, want %s and nothing unexplained", c.name, got, c.want)
 		}
@@ -357,11 +368,11 @@ func TestControllerThatLeavesWhileAProgramHosts(t *testing.T) {
 
 // With the fix for S45, the wipe gives the lookup a wrong answer, which is S36.
 func TestWrongAnswerDoesNotSpeakAgainstTheFixOfALifeCycle(t *testing.T) {
-	got := attribute(t, "ziti-2.1.0", strings.NewReplacer("\nseed ", "\nservice db on rtr1\nseed ",
-		"\nsettle ", "\n20m watch db every=500ms until=20m30s\n20m10s wipe rtr1\nsettle ").Replace(readSuspect(t, "S45-late")))
-	if want := "linearizable=S45"; !slices.Contains(strings.Fields(got), want) {
-		t.Errorf("got %q, want %q", got, want)
-	}
+	text := strings.NewReplacer("\nseed ", "\nservice db on rtr1\nseed ",
+		"\nsettle ", "\n20m watch db every=500ms until=20m30s\n20m10s wipe rtr1\nsettle ").Replace(readSuspect(t, "S45-late"))
+	plantest.FindSeed(t, plantest.Parse(t, text), func(p *plan.Plan) bool { // Some seeds have only the wrong answer.
+		return slices.Contains(strings.Fields(attribute(t, "ziti-2.1.0", p.String())), "linearizable=S45")
+	})
 }
 
 func TestBudgetThatEndsAfterTheComparisonCostsOnlyTheName(t *testing.T) {
@@ -378,7 +389,7 @@ func TestBudgetThatEndsAfterTheComparisonCostsOnlyTheName(t *testing.T) {
 
 // With the fix, the run ends before the router has dialled ctl1 again, which leaves reachable undecided.
 func TestFixCountsIfOnlyALongerRunCanDecideItsTrial(t *testing.T) {
-	got := attribute(t, "ziti-2.1.0", "cluster controllers=2 routers=1\nservice web on rtr1\nseed 1\n"+
+	got := attributeFailure(t, "ziti-2.1.0", "cluster controllers=2 routers=1\nservice web on rtr1\nseed 1\n"+
 		"0s cut rtr1<->ctl1 for=3m\n0s delete web on rtr1\nsettle 1s\n")
 	if got != "reachable=S03" {
 		t.Errorf("got %q, want reachable=S03", got)
@@ -387,7 +398,7 @@ func TestFixCountsIfOnlyALongerRunCanDecideItsTrial(t *testing.T) {
 
 // With new nodes only, the run ends while the router's remove is under way, which leaves no-storm undecided.
 func TestLimitCountsIfOnlyALongerRunCanDecideItsTrial(t *testing.T) {
-	got := attribute(t, "ziti-fixed", "cluster controllers=2 routers=1\nservice web on rtr1\nseed 1\n"+
+	got := attributeFailure(t, "ziti-fixed", "cluster controllers=2 routers=1\nservice web on rtr1\nseed 1\n"+
 		"version controllers,routers ziti-1.8.0\n5s lag ctl2 by=10s\n5s retire web on rtr1\n5s upgrade ctl1 ziti-2.1.0\n"+
 		"35s settle 1ms\n")
 	if got != "no-storm=older-release" {
@@ -400,7 +411,7 @@ func TestOverdueConfirmationIsAttributedToTheMissedLeader(t *testing.T) {
 	const missed = "cluster controllers=3 routers=1\nservice web on rtr1\nseed 1\n1s elect ctl1\n" +
 		"5m cut rtr1<->ctl1 for=40s\n"
 	for _, event := range []string{"restart ctl2 down=2s", "crash ctl3 for=1m", "cut rtr1<->ctl2 for=2m"} {
-		if got := attribute(t, "ziti-2.1.0", missed+"40m "+event+"\nsettle 1m\n"); got != "no-storm=S16" {
+		if got := attributeFailure(t, "ziti-2.1.0", missed+"40m "+event+"\nsettle 1m\n"); got != "no-storm=S16" {
 			t.Errorf("%s: got %q, want no-storm=S16", event, got)
 		}
 	}
@@ -408,7 +419,7 @@ func TestOverdueConfirmationIsAttributedToTheMissedLeader(t *testing.T) {
 
 // With the fix of S03, the router learns of the delete only when it has dialled ctl1 again, which can take minutes.
 func TestFixCountsWhileTheRouterRedialsTheMajority(t *testing.T) {
-	if got := attribute(t, "ziti-2.1.0", `cluster controllers=3 routers=1
+	if got := attributeFailure(t, "ziti-2.1.0", `cluster controllers=3 routers=1
 service web on rtr1
 seed 1853014550856018703
 link rtr1<->ctl1 latency=100ms
@@ -437,7 +448,7 @@ func TestCreateThatFindsItsChannelDownBelongsToS34(t *testing.T) {
 	for _, steps := range []string{"20s host web on rtr1\n21s", "10m host web on rtr1\n10m1s"} {
 		text := "# test\ncluster controllers=1 routers=1\nservice db on rtr1\nseed 1\n" + steps +
 			" crash ctl1 for=1m\nsettle 30m\n"
-		if got := attribute(t, "ziti-2.1.0", text); got != "reachable=S34" {
+		if got := attributeFailure(t, "ziti-2.1.0", text); got != "reachable=S34" {
 			t.Errorf("%q: got %q, want reachable=S34", steps, got)
 		}
 	}
@@ -449,7 +460,7 @@ func TestOlderRouterLacksAFixThatAnUpgradeNeeds(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if got := attribute(t, "ziti-fixed", string(text)); got != "reachable=older-release" {
+	if got := attributeFailure(t, "ziti-fixed", string(text)); got != "reachable=older-release" {
 		t.Errorf("got %q", got)
 	}
 }

@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"gyre/internal/testkit/longtest"
+	"gyre/internal/ziti/testkit/plantest"
 	"gyre/internal/ziti/trial"
 	"gyre/model"
 	"gyre/scenarios/plan"
@@ -230,15 +231,16 @@ func TestConfirmationsAreNeitherWorkNorRepeats(t *testing.T) {
 
 func TestOnlyADeleteThatOvertakesItsCreateMayWaitForAValidation(t *testing.T) {
 	d := FromSeed(286)
-	d.Plan.Seed = 2006 // The create and the remove of a terminator reach the leader 2ms apart.
+	d.Plan.Seed = 2006
 	a, _ := model.LookupAlgorithm("ziti-2.1.0")
-	own, err := d.Run(a, play.Run)
-	if err != nil {
-		t.Fatal(err)
-	}
-	if took := own.Report.Recovered.Sub(own.Report.Quiet); took <= d.recovery || own.Failure != nil {
-		t.Errorf("the recovery takes %v, with the failure %+v", took, own.Failure)
-	}
+	plantest.FindSeed(t, d.Plan.Clone(), func(p *plan.Plan) bool { // The create and the remove have to reach the leader together.
+		d.Plan.Seed = p.Seed
+		own, err := d.Run(a, play.Run)
+		if err != nil || own.Failure != nil {
+			t.Fatalf("seed %v: %+v, %v", p.Seed, own, err)
+		}
+		return own.Report.Recovered.Sub(own.Report.Quiet) > d.recovery
+	})
 	// With B24 the leader ignores that remove, and the same validation cleans up.
 	if got := check(t, d, "ziti-2.1.0+B24"); got == "" {
 		t.Error("the drill passes with B24")

@@ -5,7 +5,9 @@ import (
 	"testing"
 
 	"gyre/internal/testkit/longtest"
+	"gyre/internal/ziti/testkit/plantest"
 	"gyre/model"
+	"gyre/scenarios/plan"
 	"gyre/scenarios/play"
 	"gyre/sim"
 )
@@ -41,10 +43,11 @@ func TestReleasePassesPairedDrills(t *testing.T) {
 
 func TestSlowRedialAfterACutIsAKnownBug(t *testing.T) {
 	d := FromSeed(2086000971263465349)
-	own, err := d.Run(model.Newest(), play.Run)
-	if err != nil || own.Failure == nil {
-		t.Fatalf("the program has dialled in time (%v):\n%s", err, d.Plan)
-	}
+	plantest.FindSeed(t, d.Plan.Clone(), func(p *plan.Plan) bool {
+		d.Plan.Seed = p.Seed
+		own, err := d.Run(model.Newest(), play.Run)
+		return err == nil && own.Failure != nil
+	})
 	if name := check(t, d, model.Newest().Name); name != "" {
 		t.Errorf("S49 does not excuse %s", name)
 	}

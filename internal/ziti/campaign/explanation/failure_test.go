@@ -59,7 +59,7 @@ func TestFailuresAreGroupedByWhatIsKnownOfTheirCause(t *testing.T) {
 func TestFailureIsDescribedInPlainWords(t *testing.T) {
 	wantInOrder(t, reportOf(savedFailure(t, "ziti-2.1.0+B24-no-orphan-early-remove.trace"), 80),
 		"new: A terminator that nobody hosts stays", "retire web on rtr1", "What happened to web on rtr1",
-		"rtr1 asks to delete rtr1#1", "the delete of rtr1#1 has succeeded", "ctl2 commits the create of rtr1#1",
+		"rtr1 asks to delete rtr1#1", "the delete of rtr1#1 has succeeded", "commits the create of rtr1#1",
 		"reproduce gyre replay file")
 }
 

@@ -22,7 +22,8 @@ func TestStoryShowsWhyAProgramDoesNotHost(t *testing.T) {
 	} {
 		text, err := os.ReadFile("../../../../scenarios/suspects/" + c.scenario + ".txt")
 		check.Must(t, err)
-		got := oneLine(&Failure{Algorithm: "ziti-2.1.0", Sign: c.sign, Plan: plantest.Parse(t, string(text))})
+		p := plantest.Violating(t, plantest.Parse(t, string(text)), "ziti-2.1.0", c.sign)
+		got := oneLine(&Failure{Algorithm: "ziti-2.1.0", Sign: c.sign, Plan: p})
 		if bindsAgain := c.sign == "reachable"; !strings.Contains(got, c.want) || bindsAgain && strings.Contains(got, "never") {
 			t.Errorf("%s: want %q in: %s", c.scenario, c.want, got)
 		}

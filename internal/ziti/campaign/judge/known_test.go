@@ -72,6 +72,7 @@ func TestDocumentedBugOfAnOldNodeExplainsASavedTest(t *testing.T) {
 		"S33, which new routers have too": "version rtr1 ziti-1.4.0\n1m bind web on rtr1\n65s allow web on rtr1\nsettle 20m",
 	} {
 		p := plantest.Parse(t, "cluster controllers=1 routers=1\nseed 1\n"+text)
+		p = plantest.Violating(t, p, "ziti-2.1.0", "reachable")
 		c := judge.Case{Plan: p, Options: quickly(t, "ziti-2.1.0"), Saved: []string{"reachable"}}
 		check.Equal(t, bug, ruleFor(t, judge.Replay, c), "documented")
 	}

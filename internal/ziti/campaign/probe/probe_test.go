@@ -14,6 +14,7 @@ func TestRunFailsOnlyWithTheCauseOfTheFailure(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
+	e.Plan = plantest.Violating(t, e.Plan, e.Algorithm, e.Property)
 	described := Failure{Sign: e.Property}
 	err = described.Describe(e.Plan, plantest.Algorithm(t, e.Algorithm))
 	cause := described.Cause

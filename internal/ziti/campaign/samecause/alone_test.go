@@ -15,10 +15,10 @@ import (
 // A watcher sees the first delete of a spin, which is a failure of its own.
 func TestShrunkScenarioEndsBeforeALaterSpin(t *testing.T) {
 	p := plantest.Parse(t, "cluster controllers=2 routers=1\nservice web on rtr1\nseed 1\n"+
-		"0s watch web every=200ms until=12s\n1s elect ctl1\nsettle 10s\n")
+		"0s watch web every=20ms until=12s\n1s elect ctl1\nsettle 10s\n")
 	options := play.Options{Algorithm: plantest.Algorithm(t, "ziti-1.1.8"), Lean: true, Hush: true}
+	p = plantest.Violating(t, p, "ziti-1.1.8", "no-spin")
 	before := plantest.Play(t, p, "ziti-1.1.8", options).Explain()
-	check.Equal(t, "the original spins", before.Breaks("no-spin"), true)
 	i := slices.IndexFunc(before.Buckets, func(b verdict.Bucket) bool { return b.Property == play.Linearizable })
 	s := Shrinker{Case: judge.Case{Run: play.Run}}
 	small, _, err := s.Shrink(t.Context(), p, shrink.Options{Options: options, Bucket: before.Buckets[i]})

@@ -2,13 +2,12 @@ package modellog_test
 
 import (
 	"bytes"
-	"flag"
-	"os"
 	"regexp"
+	"slices"
+	"strings"
 	"testing"
 
-	"github.com/google/go-cmp/cmp"
-
+	"gyre/internal/testkit/golden"
 	"gyre/internal/ziti/clusterlog/modellog"
 	"gyre/internal/ziti/testkit/plantest"
 	"gyre/model"
@@ -16,13 +15,11 @@ import (
 	"gyre/sim"
 )
 
-var update = flag.Bool("update", false, "rewrite the expected files")
-
-// fraction is the last part of a time. It changes whenever the model becomes faster or slower.
-var fraction = regexp.MustCompile(`\.\d+Z`)
+// particular matches what depends on the run: times, ids of events, and which controller does what.
+var particular = regexp.MustCompile(`\d\d:\d\d:[\d.]+Z|\b[\da-f]{8}-[\da-f-]{27}|ctl\d`)
 
 // TestEvents writes the event logs of a short run, in which a policy changes, the leader is lost and the router starts
-// again, as releases before 1.4 and today's write them.
+// again, as releases before 1.4 and today's write them. The golden files have each form of line once.
 func TestEvents(t *testing.T) {
 	p := plantest.Parse(t, `# everything that a controller writes
 cluster controllers=3 routers=1
@@ -36,22 +33,12 @@ set ha=1
 settle 20s
 `)
 	for _, release := range []string{"ziti-1.1.8", "ziti-2.1.0"} {
-		logs := map[sim.NodeID][]byte{}
-		write := func(controller sim.NodeID, line []byte) { logs[controller] = append(logs[controller], line...) }
+		var lines []string
+		write := func(_ sim.NodeID, line []byte) { lines = append(lines, particular.ReplaceAllString(string(line), "X")) }
 		a := plantest.Algorithm(t, release)
 		plantest.Play(t, p, release, play.Options{Observers: []sim.Observer[model.Msg]{modellog.Events(p, a.Release, write)}})
-		for id, name := range p.Names().Nodes[:4] {
-			file := "testdata/" + release + "-" + name + ".log"
-			have := fraction.ReplaceAll(logs[sim.NodeID(id)], []byte("Z"))
-			if *update && id > 0 {
-				if err := os.WriteFile(file, have, 0o644); err != nil {
-					t.Fatal(err)
-				}
-			}
-			if want, err := os.ReadFile(file); id > 0 && (err != nil || !bytes.Equal(want, have)) {
-				t.Errorf("%s: %v\n%s", file, err, cmp.Diff(string(want), string(have)))
-			}
-		}
+		slices.Sort(lines)
+		golden.Check(t, release, strings.Join(slices.Compact(lines), ""))
 	}
 }
 

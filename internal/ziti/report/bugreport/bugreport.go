@@ -189,7 +189,11 @@ func (r *report) scenario() {
 		text = story
 	}
 	r.code("text", text)
-	command := "`" + r.bug.Command() + "` runs this scenario. "
+	command := r.bug.Command()
+	if r.run != nil && r.run.HasOtherSeed {
+		command += " --seed " + r.run.Buggy.Seed.String()
+	}
+	command = "`" + command + "` runs this scenario. "
 	if r.run == nil {
 		r.paragraph(command + r.bug.NotShown)
 		return

@@ -29,12 +29,18 @@ func searchedReportOn(t *testing.T, name string, budget Budget) string {
 	return text
 }
 
+// ofTheRun matches the diagram of a report and the rows with its costs.
+var ofTheRun = regexp.MustCompile(`(?m)^sequenceDiagram\n(  .*\n)*|^\|[^|]*\| \d.*\n| --seed \d+`)
+
 // These are a full report, one with only the lines and preconditions, one without a demonstration, a withdrawn one,
 // one from the real code, and a fixed one.
 func TestReportsMatchGoldenFiles(t *testing.T) {
 	for _, name := range []string{"S15", "S43", "S10", "S39", "raft-log", "S46"} {
-		golden.CheckFile(t, "testdata/"+name+".golden", reportOn(t, name))
+		golden.CheckFile(t, "testdata/"+name+".golden", ofTheRun.ReplaceAllString(reportOn(t, name), ""))
 	}
+	expectPatterns(t, reportOn(t, "S15"), `(?s)participant ctl1.*ctl1 is the leader.*1m0s scenario: host web on rtr1.*`+
+		`hosts web as t1.*rtr1-xctl1: \S+ create t1 \(lost\).*becomes the leader.*commits the create of t1.*`+
+		`->>rtr1: \S+ create t1: ok.*no further step`, `\| Longest time without terminator \| [23]m\S* \| \S+ \|`)
 }
 
 func TestTheBugsThatMatterMostHaveFullReports(t *testing.T) {

@@ -1,6 +1,7 @@
 package clusterrecording_test
 
 import (
+	"fmt"
 	"regexp"
 	"slices"
 	"strings"
@@ -20,6 +21,7 @@ cluster controllers=3 routers=1
 services 4 on rtr1
 seed 1
 
+15s elect ctl1
 20s break rtr1<->ctl1
 30s pause ctl1 for=20s
 1m retire svc1 on rtr1
@@ -42,16 +44,25 @@ func TestBatchedCreatesKeepTheirOwnCauses(t *testing.T) {
 		times         int
 	}{
 		{`^applied ok .* create ID `, `^create-request ID `, 3 * 4}, // each controller applies each
-		{`^create-reply ID ok req=35.$`, `^applied ok .* create ID `, 4},
-		{`^state ID svc\d establishing->established`, `^create-reply ID ok `, 12},
+		{`^create-reply ID ok `, `^applied ok .* create ID `, 4},
+		{`^state ID svc\d establishing->established created`, `^create-reply ID ok `, 4},
 		{`^disconnected$`, `^(break|crash)$`, 6},
 	} {
 		effect, times := regexp.MustCompile(strings.Replace(c.effect, "ID", `(rtr1#\d)`, 1)), 0
+		seen := map[string]bool{}
 		for _, e := range run.Events {
 			m := effect.FindStringSubmatch(e.Text)
 			if m == nil || e.At > sim.Time(125*sim.Second) {
 				continue
 			}
+			key := m[len(m)-1]
+			if strings.HasPrefix(e.Text, "applied") {
+				key += fmt.Sprint(" at ", e.Node)
+			}
+			if len(m) > 1 && seen[key] {
+				continue // Later creates only confirm the row.
+			}
+			seen[key] = true
 			times++
 			want := strings.Replace(c.cause, "ID", m[len(m)-1], 1)
 			if e.Cause < 0 || !regexp.MustCompile(want).MatchString(run.Events[e.Cause].Text) {
@@ -104,9 +115,10 @@ func TestTracksFollowTheRun(t *testing.T) {
 		{recording.Terminator, "ctl2", "svc2 on rtr1", 130, "row rtr1#2"},
 		{recording.Belief, "ctl2", "leader", 110, "ctl"},
 		{recording.Belief, "ctl2", "leader", 130, ""},
-		{recording.Belief, "ctl2", "log index", 130, "1"}, // that is on its disk
+		{recording.Belief, "ctl2", "log index", 130, `\d`}, // that is on its disk
 	} {
-		if have := at(c.kind, c.host, c.about, c.second); !strings.HasPrefix(have, c.want) || c.want == "" && have != "" {
+		have := at(c.kind, c.host, c.about, c.second)
+		if !regexp.MustCompile("^"+c.want).MatchString(have) || c.want == "" && have != "" {
 			t.Errorf("%s %s %s at %d s is %q, want %q", c.kind, c.host, c.about, c.second, have, c.want)
 		}
 	}

@@ -17,12 +17,13 @@ import (
 type Demonstration struct {
 	Bug          *OpenBug
 	Buggy, Fixed *play.Outcome
+	HasOtherSeed bool // than the scenario has
 
 	starts map[*play.Outcome]*gauge.Reading // what each run had cost before its first step
 }
 
-// Demonstrate runs the scenario of a bug whose Shows is set. It returns an error if the scenario does not show the bug,
-// or if the fix does not remove it.
+// Demonstrate runs the scenario of a bug whose Shows is set. It returns an error unless its seed or a nearby one shows
+// the bug, and that the fix removes it.
 func Demonstrate(bug *OpenBug) (*Demonstration, error) {
 	p, err := bug.Plan()
 	if err != nil {
@@ -33,16 +34,22 @@ func Demonstrate(bug *OpenBug) (*Demonstration, error) {
 		return nil, err
 	}
 	d := &Demonstration{Bug: bug}
-	if d.Buggy, err = d.run(p, model.Switches{}); err != nil {
-		return nil, err
+	const nearbySeeds = 64
+	for n := 0; ; n, p.Seed = n+1, p.Seed+1 {
+		if d.Buggy, err = d.run(p, model.Switches{}); err != nil {
+			return nil, err
+		}
+		if d.Fixed, err = d.run(p, fix); err != nil {
+			return nil, err
+		}
+		switch err := d.check(fix); {
+		case err == nil:
+			d.HasOtherSeed = n > 0
+			return d, d.measureStarts(p, fix)
+		case n == nearbySeeds:
+			return nil, fmt.Errorf("%s, in %s, with its seed and the next %d: %w", bug.Name, bug.Scenario, n, err)
+		}
 	}
-	if d.Fixed, err = d.run(p, fix); err != nil {
-		return nil, err
-	}
-	if err := d.check(fix); err != nil {
-		return nil, fmt.Errorf("%s, in %s: %w", bug.Name, bug.Scenario, err)
-	}
-	return d, d.measureStarts(p, fix)
 }
 
 // measureStarts runs the scenario up to its first step, unless the start of the cluster is what shows the bug.

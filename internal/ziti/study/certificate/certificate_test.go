@@ -6,6 +6,7 @@ import (
 
 	"gyre/checker/verdict"
 	"gyre/internal/testkit/longtest"
+	"gyre/internal/ziti/testkit/plantest"
 	"gyre/internal/zitibase/steering"
 	"gyre/model"
 	"gyre/scenarios"
@@ -17,22 +18,16 @@ import (
 // lasso runs spin-lasso and returns the certificate of its loop.
 func lasso(t *testing.T) *Certificate {
 	t.Helper()
-	f, _ := scenarios.Load("spin-lasso")
-	p, err := plan.Parse(f.Name, f.Text)
-	if err != nil {
-		t.Fatal(err)
-	}
-	saved := p.String()
-	p.Settle = 3 * sim.Minute // by then the loop has closed
-	a, _ := model.LookupAlgorithm("ziti-1.0.0")
-	o, err := play.Run(p, play.Options{Algorithm: a})
-	if err != nil {
-		t.Fatal(err)
-	}
-	v := o.Report.Verdict("no-spin")
-	if v.Rung != verdict.Lasso || v.Loop == nil {
-		t.Fatalf("no lasso: %v %s", v.Rung, v.Text)
-	}
+	p := plantest.Builtin(t, "spin-lasso")
+	settle, a := p.Settle, plantest.Algorithm(t, "ziti-1.0.0")
+	p.Settle = 3 * sim.Minute // With some seeds, the loop has closed by then.
+	var o *play.Outcome
+	p = plantest.FindSeed(t, p, func(p *plan.Plan) bool {
+		o = plantest.Play(t, p, a.Name, play.Options{})
+		return o.Report.Verdict("no-spin").Rung == verdict.Lasso
+	})
+	p.Settle = settle
+	v, saved := o.Report.Verdict("no-spin"), p.String()
 	c := &Certificate{
 		Name: p.Name, Algorithm: a.Name, Seed: o.Seed, Event: v.Loop.Event, Events: v.Loop.Events, At: v.Loop.At,
 		Period: v.Loop.Period, State: v.Loop.State, Plan: saved,

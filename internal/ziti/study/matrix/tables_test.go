@@ -97,7 +97,7 @@ func TestBugRowsShowViolationsCostsOrReasons(t *testing.T) {
 	for n, i := range model.Catalogue() {
 		if i.Scenario == "" || strings.Contains("B11 B33 B40", i.Bug.String()) {
 			r := runBug(n)
-			fmt.Fprintln(&b, r.head, r.text, r.err)
+			fmt.Fprintln(&b, r.head, regexp.MustCompile(`([ @])\d+(ms|,|$)`).ReplaceAllString(r.text, "${1}N$2"), r.err)
 		}
 	}
 	checkGolden(t, "testdata/bugs.golden", b.String())

@@ -36,6 +36,29 @@ func Play(t testing.TB, p *plan.Plan, algorithm string, o play.Options) *play.Ou
 	return out
 }
 
+// FindSeed returns a copy of p with the first seed, from its own on, for which shows reports true. It fails the test if
+// there is none. A test that needs a race uses it, since any edit of the model may change which seeds have that.
+func FindSeed(t testing.TB, p *plan.Plan, shows func(p *plan.Plan) bool) *plan.Plan {
+	t.Helper()
+	const seeds = 600 // Rare races need about one seed in a hundred.
+	for n := range sim.Seed(seeds) {
+		nearby := p.Clone()
+		nearby.Seed += n
+		if shows(nearby) {
+			return nearby
+		}
+	}
+	t.Fatalf("none of %d seeds shows what the test needs in:\n%s", seeds, p)
+	return nil
+}
+
+// Violating returns a copy of p with the first seed in which an algorithm violates a property.
+func Violating(t testing.TB, p *plan.Plan, algorithm, property string) *plan.Plan {
+	t.Helper()
+	o := play.Options{Set: model.SettingsOf(Algorithm(t, algorithm).Version), NoDigest: true, Lean: true, Hush: true}
+	return FindSeed(t, p, func(p *plan.Plan) bool { return Play(t, p, algorithm, o).Breaks(property) })
+}
+
 // Algorithm returns an algorithm by name.
 func Algorithm(t testing.TB, name string) model.Algorithm {
 	t.Helper()
