@@ -19,7 +19,7 @@ var (
 	// HTML or XML, a line of JSON, a line of a saved file or of an expect block, the name of a setting or scenario, and
 	// a qualified name in Go code.
 	storedQuote = regexp.MustCompile("`[a-z-]+`" + `|\]\([^)]*\)|\S*(/stories|/play|story/)\S*|\b(class|name)="[^"]*"|^\s*[{"].*|` +
-		`^(rung|digest|bucket) .*|^ziti-\S+ +violated  .*|^mends[ =].*|spin-lasso|stories, sweep|^\d.*boot life \d$|` +
+		`^(rung|digest|bucket) .*|^ziti-\S+ +violated  .*|^mends[ =].*|spin-lasso|stories, sweep|^[\dN].*boot life [\dN]$|` +
 		`# Shrunk for .*|\bplay\.[A-Z]`)
 )
 
