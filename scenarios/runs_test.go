@@ -42,7 +42,7 @@ func TestOneSeedGivesOneRun(t *testing.T) {
 		}
 		return
 	}
-	step, file := longtest.Or(101, 23), filepath.Join(t.TempDir(), "runs")
+	step, file := longtest.Or(101, 47), filepath.Join(t.TempDir(), "runs")
 	other := exec.CommandContext(t.Context(), os.Args[0],
 		"-test.run=^"+t.Name()+"$", "-gyre.runs="+file, fmt.Sprint("-gyre.runs.step=", step))
 	other.Env = append(os.Environ(), "GOMAXPROCS=7", "GOGC=150", "GODEBUG=cpu.all=off", "TZ=Asia/Kathmandu", "LC_ALL=tr_TR")

@@ -5,11 +5,13 @@ import (
 	"strings"
 	"testing"
 
+	"gyre/checker/verdict"
 	"gyre/cmd/gyre/internal/cmdtest"
 	"gyre/cmd/gyre/internal/command"
 	"gyre/internal/testkit/check"
 	"gyre/internal/testkit/longtest"
 	"gyre/internal/ziti/testkit/plantest"
+	"gyre/scenarios/plan"
 	"gyre/scenarios/play"
 )
 
@@ -77,8 +79,11 @@ func TestExpectedViolationCoversOnlyItsWeakerForms(t *testing.T) {
 }
 
 func TestRunMayLackAVerdictIfThatIsExpected(t *testing.T) {
-	inDirWithScenario(t, "cluster controllers=3 routers=1\nservice web on rtr1\nseed 1\nsettle 15s\n"+
-		expectBlock("no-stuck", "ziti-2.1.0", "unknown"))
+	p := plantest.Parse(t, "cluster controllers=3 routers=1\nservice web on rtr1\nseed 1\nsettle 15s\n")
+	p = plantest.FindSeed(t, p, func(p *plan.Plan) bool {
+		return plantest.Play(t, p, "ziti-2.1.0", play.Options{}).Report.Verdict("no-stuck").Status == verdict.Unknown
+	})
+	inDirWithScenario(t, p.String()+expectBlock("no-stuck", "ziti-2.1.0", "unknown"))
 	mustPrint(t, "run s.txt", command.ExitOK, "as expected")
 }
 

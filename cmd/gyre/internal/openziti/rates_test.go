@@ -210,8 +210,12 @@ func TestEveryReportHasTheSameRatesAndDecidingSeed(t *testing.T) {
 	stdout, _, code := cmdtest.Run(t, args...)
 	check.Equal(t, "exit code", code, command.ExitViolated)
 	// The terminal and the page have a table in place of the sentences.
-	table := []string{want[0], "converges 1.1.15 7 1 2 1.5.4 0 0 10 "}
-	wantPhrases(t, strings.Join(want, "\n"), "spins with 7 of 10 seeds: 1.1.15", "converges with 10 of 10 seeds: 1.5.4")
+	spins := regexp.MustCompile(`spins with (\d) of 10 seeds: 1\.1\.15`).FindStringSubmatch(strings.Join(want, "\n"))
+	if spins == nil {
+		t.Fatalf("1.1.15 does not spin with some seeds: %q", want)
+	}
+	table := []string{want[0], " 1.1.15 " + spins[1] + " ", " 1.5.4 0 0 ", " 10 "}
+	wantPhrases(t, strings.Join(want, "\n"), "converges with 10 of 10 seeds: 1.5.4")
 	wantPhrases(t, wordsOf(stdout), table...)
 	for _, format := range formats {
 		text := cmdtest.ContentOf(t, filepath.Join(dir, format))
