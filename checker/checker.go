@@ -61,7 +61,7 @@ func NewIn(m *Memory, cfg *model.Config) *Checker {
 	for i := range cfg.Genesis {
 		c.view.Log.Begin(&cfg.Genesis[i])
 		c.dispatch(property.Event{Kind: property.GenesisApplied})
-		c.applyFacts(sim.Stamp{}, &cfg.Genesis[i])
+		c.applyFacts(sim.Stamp{}, &cfg.Genesis[i], model.OK)
 	}
 	// What the genesis entries did does not count as work of the run.
 	c.view.History.Creates, c.view.History.Deletes, c.view.History.NoOps = 0, 0, 0

@@ -79,9 +79,10 @@ func (c *Checker) Finish(now sim.Time) Report {
 	report := Report{
 		Verdicts: verdicts, Answers: end.Answers, LifeCycles: end.LifeCycles, IllegalLifeCycle: end.IllegalLifeCycle,
 		Creates: h.Creates, Deletes: h.Deletes, NoOps: h.NoOps, Needed: c.view.Needed, Causes: c.causes,
-		Requests: end.Requests, Confirmations: end.Confirmations, Harm: c.harm(), Dark: c.view.Dark(), Exempt: end.Exempt,
-		Quiet: h.LastStep, convergedAt: h.RightAfterStep, Recovered: h.Recovered, Settled: c.view.Clock.Settled,
-		Reaction: reactionBound(r.Config, h.LastStep), Bound: Bound(end.Bound), Dropped: r.Lasso.Refuted,
+		Requests: end.Requests, Confirmations: end.Confirmations, Harm: c.harm(end), Dark: c.view.Dark(),
+		Exempt: end.Exempt, Quiet: h.LastStep, convergedAt: h.RightAfterStep, Recovered: h.Recovered,
+		Settled: c.view.Clock.Settled, Reaction: reactionBound(r.Config, h.LastStep), Bound: Bound(end.Bound),
+		Dropped: r.Lasso.Refuted,
 	}
 	report.wantedHolder = h.Wanted.Snapshot()
 	report.computeChurn()

@@ -81,6 +81,8 @@ func (c *Checker) handleEffect(s sim.Stamp, e *sim.Effect[model.Msg]) {
 			c.view.Listed(m)
 		case model.CreateRequest, model.RemoveRequest:
 			c.dispatch(property.Event{Kind: property.RequestSent, Stamp: s, Msg: m})
+		case model.UpdateRequest:
+			c.notify(property.Event{Kind: property.UpdateSent, Stamp: s, Msg: m})
 		case model.SDKBind:
 			c.dispatch(property.Event{Kind: property.BindSent, Stamp: s, Msg: m, Conn: e.Conn})
 		}
@@ -113,6 +115,7 @@ func (c *Checker) handleNote(s sim.Stamp, note *model.Msg) {
 	case model.NoteDrained:
 		c.dispatch(property.Event{Kind: property.PrecedenceChanged, Stamp: s, Msg: note})
 	case model.NoteValues:
+		c.view.SetValues(s.Node, note)
 		c.dispatch(property.Event{Kind: property.ValuesWanted, Stamp: s, Msg: note})
 	case model.NoteShown, model.NoteHidden:
 		c.handleVisibility(s, note)

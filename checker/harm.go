@@ -6,6 +6,7 @@ import (
 
 	"gyre/checker/internal/clock"
 	"gyre/checker/internal/history"
+	"gyre/checker/internal/property"
 	"gyre/checker/verdict"
 	"gyre/checker/view"
 	"gyre/internal/zitibase/ledger"
@@ -40,6 +41,9 @@ type Harm struct {
 	// on when it learned of an edit.
 	Unprompted []Recreations
 
+	// Loops has the series of writes that may be oscillations, in the order in which they have become that long.
+	Loops []property.Loop
+
 	// Exemptions names the situations that have excused a repair beyond its deadline, such as no-majority.
 	Exemptions []string
 }
@@ -65,8 +69,8 @@ type Recreations struct {
 func (o LongOutage) Length() sim.Duration { return o.To.Sub(o.From) }
 
 // harm picks the worst of the history.
-func (c *Checker) harm() Harm {
-	record, h := c.view.History, Harm{Exemptions: c.run.Deadlines.Needed()}
+func (c *Checker) harm(end *property.End) Harm {
+	record, h := c.view.History, Harm{Exemptions: c.run.Deadlines.Needed(), Loops: end.Loops}
 	var worst history.Outage
 	for o := range record.LongestOutages {
 		if isBrief := o.Length() <= clock.OutageLimit; isBrief && (o.Initial || o.Controller != 0) {

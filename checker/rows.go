@@ -30,7 +30,7 @@ func (c *Checker) handleApply(s sim.Stamp, note *model.Msg) {
 	}
 	if newEntry != nil {
 		c.run.Causes.Applied(newEntry)
-		c.applyFacts(s, newEntry)
+		c.applyFacts(s, newEntry, note.Code)
 	} else {
 		c.run.Causes.AppliedAgain(s, note)
 	}
@@ -38,7 +38,7 @@ func (c *Checker) handleApply(s sim.Stamp, note *model.Msg) {
 
 // applyFacts updates the cluster state with each change that log entry e made: created database rows, deleted rows and
 // policies. It counts the operations that changed nothing.
-func (c *Checker) applyFacts(s sim.Stamp, e *model.Entry) {
+func (c *Checker) applyFacts(s sim.Stamp, e *model.Entry, code model.Code) {
 	for _, f := range c.view.Log.Facts() {
 		switch f.Kind {
 		case ledger.Created:
@@ -52,7 +52,12 @@ func (c *Checker) applyFacts(s sim.Stamp, e *model.Entry) {
 				c.view.History.NoOps++
 			}
 			if f.Kind == ledger.Updated || f.Changes() {
-				c.handleUpdate(s, e, f.Row.Term)
+				c.view.Updated(f.Row.Term)
+				c.handleRewrite(property.RowUpdated, s, e, f.Row.Term)
+			} else if f.Kind == ledger.Renewed {
+				c.handleRewrite(property.RowRepeated, s, e, f.Row.Term)
+			} else if e.Verb != model.CreateTerm && e.Verb != model.UpdateTerm && code == model.OK {
+				c.handleRepeatedDelete(s, e, f.Row.Term)
 			}
 		}
 	}
@@ -75,11 +80,18 @@ func (c *Checker) handleCreate(s sim.Stamp, f *ledger.Fact, isRevealed bool) {
 	c.dispatch(property.Event{Kind: property.RowCreated, Stamp: s, Term: t, Place: t.Place})
 }
 
-// handleUpdate tells the properties that a log entry has written the values of a row.
-func (c *Checker) handleUpdate(s sim.Stamp, entry *model.Entry, id model.TermID) {
+// handleRewrite tells the properties that a log entry has written a row that exists.
+func (c *Checker) handleRewrite(kind property.EventKind, s sim.Stamp, entry *model.Entry, id model.TermID) {
 	if i := c.view.Term(id); i >= 0 && c.view.Terms[i].Row {
 		t := &c.view.Terms[i]
-		c.dispatch(property.Event{Kind: property.RowUpdated, Stamp: s, Term: t, Place: t.Place, Entry: entry})
+		c.dispatch(property.Event{Kind: kind, Stamp: s, Term: t, Place: t.Place, Entry: entry})
+	}
+}
+
+// handleRepeatedDelete tells the properties that a log entry has deleted a row that was gone.
+func (c *Checker) handleRepeatedDelete(s sim.Stamp, entry *model.Entry, id model.TermID) {
+	if place, ok := c.view.PlaceOfRow(id); ok {
+		c.dispatch(property.Event{Kind: property.RowRepeated, Stamp: s, Term: &view.Term{ID: id}, Place: place, Entry: entry})
 	}
 }
 

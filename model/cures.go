@@ -92,7 +92,7 @@ func suspectFixes() []SwitchInfo {
 		fix(53, "a router removes a program's existing terminator if a controller refuses to confirm it"),
 		fix(54, "a controller that lags or has no leader says that it is busy, and not that a permission is missing"),
 		fix(55, "a router closes only the terminators of the program that has lost its permission"),
-		fix(56, "a follower waits up to a minute for the same leader's answer to a router's write"),
+		fix(56, "a follower waits for the answer to a router's write for as long as the leader stays the same"),
 		fix(57, "a router tells a program that it hosts if a validation comes before the answer to the create"),
 		fix(58, "a follower's list of members only adds controllers to a router's list"),
 		fix(59, "a router dials a silent controller again, also one that is in no list of members"),
@@ -117,5 +117,6 @@ func suspectFixes() []SwitchInfo {
 		fix(82, "a program with ziti-sdk-jvm closes a channel whose latency probe has no answer within ten seconds"),
 		fix(83, "a program's create that cannot be sent holds up only those that need the same controller"),
 		fix(84, "a program with sdk-golang repeats a bind that has timed out without ending it, and so keeps its terminator"),
+		fix(85, "routers, controllers and programs wait a round trip longer before they take a slow channel for silent"),
 	}
 }

@@ -30,7 +30,9 @@ func (h *History) Contradiction() *History {
 // writes since the one before. It leaves the history whole unless porcupine rejects that excerpt.
 func (h *History) keepLastCause() {
 	last := h.Ops[len(h.Ops)-1].cause
-	first := slices.IndexFunc(h.Ops, func(o Op) bool { return o.Act == actRemove && o.cause == last })
+	first := slices.IndexFunc(h.Ops, func(o Op) bool {
+		return (o.Act == actRemove || o.Act == actRewrite) && o.cause == last
+	})
 	if first < 0 {
 		return
 	}

@@ -71,10 +71,13 @@
 //     comes later than that still finds its cause open.
 //   - A fault that is still in force when a later cause has arrived is called once more, for a delete that nothing else
 //     explains and that the create of the row has not caused. The faults of one step share that call.
+//   - A program that gives up a bind during a fault is a cause. Once one of its terminators has been written since, its
+//     further timeouts are none, unless the scenario lets no answer reach it.
 //
 // A cause takes effect once, at any moment while it lasts, and permits the delete of the rows that exist or are being
 // created at that moment. So ordinary recovery, which replaces a row once, is legal. A delete that no cause permits is
-// illegal: the terminator oscillates.
+// illegal: the terminator oscillates. So it does if its router keeps asking for writes of a row that exists, for longer
+// than converging takes. A cause permits three of those.
 //
 // The property no-spin proves a spin in another way, by following each delete back to a create. Apart from the rule for
 // lasting faults, the two share only the table of what an event can reach. A spin that is slower than the causes is

@@ -20,11 +20,13 @@ import (
 
 // lifeCycles checks the creates and deletes that the controllers apply.
 type lifeCycles struct {
-	places     map[ledger.Place]*terminator
-	expiry     sim.Duration // after which a cause that has arrived can have no further effect
-	writes     uint64       // creates and deletes that were checked
-	violations violation
-	focus      sim.Time
+	places        map[ledger.Place]*terminator
+	expiry        sim.Duration // after which a cause that has arrived can have no further effect
+	writes        uint64       // creates and deletes that were checked
+	violations    violation
+	focus         sim.Time
+	config        *model.Config
+	illegalWrites string // what they are called: "delete" unless one is an update
 
 	explained   []explanation // in the order of their first deletes
 	explainedAt map[Mark]int  // indexes explained
@@ -48,6 +50,8 @@ type terminator struct {
 	wasLate    bool   // a row has been given up after its cause should have expired
 
 	usedFaults []sim.Time // the starts of the lasting faults that have explained a further delete
+
+	rewrites rewrites
 
 	counted int64 // the call of the cause whose deletes are counted
 	deletes int
@@ -83,6 +87,9 @@ func (j *Judge) checkLifeCycle(e *model.Entry, row *ledger.Row, act action) {
 		j.record.addToLifeCycle(x, o)
 	}
 	x.lastWrite = o.Return
+	if s.Program != 0 {
+		j.timeouts.lastWrite[scope.Scope{Router: s.Router, Program: s.Program}] = o.Return
+	}
 }
 
 // updateCauses calls the causes of the terminator s that have occurred since its last write, and lets those return that
@@ -207,12 +214,17 @@ func (j *Judge) checkDelete(x *terminator, s scope.Scope, o *Op) {
 		l.countExplained(x.by.Mark)
 		return
 	}
+	j.addIllegalWrite(x, o.term, func() string { return j.describeIllegalDelete(x) })
+}
+
+// addIllegalWrite records that the last operation of a life cycle, which has written a row, is illegal.
+func (j *Judge) addIllegalWrite(x *terminator, row model.TermID, text func() string) {
+	l := &j.lifeCycles
 	j.record.endAtIllegalDelete(x)
 	if l.violations.at < l.focus && j.at >= l.focus {
 		l.violations = violation{}
 	}
-	about := About{s.Router, s.Service, x.place.Index, o.term}
-	l.violations.add(j.step, j.step, j.at, about, func() string { return j.describeIllegalDelete(x) })
+	l.violations.add(j.step, j.step, j.at, About{x.place.Router, x.place.Service, x.place.Index, row}, text)
 }
 
 func (j *Judge) describeIllegalDelete(x *terminator) string {
@@ -275,7 +287,7 @@ func (j *Judge) LifeCycles() Finding {
 	f := Finding{Judged: j.lifeCycles.writes, Count: v.count, At: v.at, About: v.about, Step: v.step, LogStep: v.logStep}
 	f.Parts.What = j.lifeCycles.describeExplained(j.names)
 	if f.Violated() {
-		f.Parts.What, f.Parts.More = v.text, more(v.count-1, v.last, "delete")
+		f.Parts.What, f.Parts.More = v.text, more(v.count-1, v.last, j.lifeCycles.illegalWrites)
 	}
 	f.Text = f.Parts.String()
 	return f

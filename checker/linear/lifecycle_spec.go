@@ -17,7 +17,8 @@ type lifeCycleState struct {
 //
 // A cause takes effect once, at some moment between its call and its return. It outdates the rows that exist or are
 // being created at that moment, and only an outdated row may be deleted. A row that is still hosted at an expiry
-// counts as new from then on.
+// counts as new from then on. A late update outdates nothing, and needs a cause that has taken effect since the third
+// one before it.
 //
 // Creates are taken in the order of their calls, and so are edits, which also return in that order. That loses no
 // linearization, and spares porcupine all subsets of them.
@@ -34,6 +35,9 @@ func lifeCycleStep(s lifeCycleState, o *Op, _ Reading) (bool, lifeCycleState) {
 			s.edits++
 			return o.ordinal == s.edits, s
 		}
+	case actRewrite:
+		s.newest = max(s.newest, o.Call)
+		return o.since <= s.outdated, s
 	case actRemove:
 		return o.since <= s.outdated, s
 	}

@@ -21,7 +21,7 @@ func TestOnlyALongWaitDuringAFaultIsACause(t *testing.T) {
 		"confirmed": {waited: 61 * sim.Second, hasFault: true, isConfirmed: true},
 	} {
 		j := New(config(2, 2))
-		j.WatchFaultsOf(func(_, _ sim.NodeID) bool { return c.hasFault })
+		j.WatchFaultsOf(func(_, _ sim.NodeID) bool { return c.hasFault }, nil)
 		j.bindMessageSent(0, 0, &model.Msg{Kind: model.SDKBind, Service: 1})
 		j.bindMessageArrived(2, &sim.Input[model.Msg]{Msg: model.Msg{Kind: model.SDKBind}})
 		if c.isConfirmed {

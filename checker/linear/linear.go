@@ -120,10 +120,12 @@ func New(cfg *model.Config) *Judge {
 	j.initNodes(cfg)
 	j.lifeCycles = lifeCycles{
 		places: map[ledger.Place]*terminator{}, explainedAt: map[Mark]int{}, expiry: bound.Notice(&cfg.Params),
+		config: cfg, illegalWrites: "delete",
 	}
 	j.causes, j.attempts = newCauses(cfg, len(j.role)), newAttempts(len(j.role))
 	j.timeouts = timeouts{
 		unconfirmed: map[bind]*wait{}, givenUp: map[bind]scope.Scope{}, delays: map[[2]sim.NodeID]delay{},
+		series: map[scope.Scope]timeoutSeries{}, lastWrite: map[scope.Scope]int64{},
 	}
 	j.applyGenesis(cfg.Genesis)
 	return j
@@ -278,6 +280,9 @@ func (j *Judge) trackSend(s sim.Stamp, e *sim.Effect[model.Msg]) {
 	writesTerminator := m.Kind == model.CreateRequest || m.Kind == model.RemoveRequest
 	// A router learns its policies (which services it may host) by subscribing to them or by polling for a list.
 	asksForPolicies := m.Kind == model.Subscribe || m.Kind == model.ListServices
+	if m.Kind == model.CreateRequest || m.Kind == model.UpdateRequest {
+		j.askedToWrite(s.Node, m)
+	}
 	switch {
 	case writesTerminator && j.hasRole(s.Node, router):
 		j.handleRequest(&j.routers[j.routerIndex[s.Node]], e)
@@ -416,6 +421,8 @@ func (j *Judge) applyEntry(e *model.Entry, code model.Code, facts []ledger.Fact)
 		case ledger.Deleted:
 			j.rowDeleted(e, f)
 			j.checkLifeCycle(e, &f.Row, actRemove)
+		case ledger.Renewed, ledger.Updated:
+			j.checkRewrite(e, &f.Row)
 		case ledger.Ruled:
 			j.hosting.applyPolicy(j, f)
 			j.causes.ruleChanged(f)

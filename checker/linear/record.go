@@ -79,12 +79,13 @@ const (
 	actCreate action = iota + 1
 	actRemove
 	actGet
-	actUpdate // its answer is Present: it fails if the row is gone
-	actUp     // a write allows one terminator more
-	actDown   // or one less
-	Lookup    // its answer is Count
-	actCause  // a change or a fault, which explains some deletes in a life cycle
-	expiry    // in a life cycle, the time at which the causes so far are too old to explain anything new
+	actUpdate  // its answer is Present: it fails if the row is gone
+	actUp      // a write allows one terminator more
+	actDown    // or one less
+	Lookup     // its answer is Count
+	actRewrite // in a life cycle, a write of a row that exists, long after the last cause
+	actCause   // a change or a fault, which explains some deletes in a life cycle
+	expiry     // in a life cycle, the time at which the causes so far are too old to explain anything new
 )
 
 // Op is one operation. Call, Effect and Return are on the judge's clock, on which no two events have the same time.
@@ -111,6 +112,7 @@ type Op struct {
 	// The other fields are those of a life cycle.
 	term model.TermID // that a create or remove has written
 	// since is when the router set out to create that row. For a remove, it is the last expiry if the row has outlived it.
+	// For an actRewrite, it is the time of the third one before it, or 0.
 	since int64
 	cause cause // of an actCause; for a remove, the last that Gyre's own check has let take effect
 	// outdatedBefore is what that check had outdated before a remove. Like the cause, it serves only to pick an excerpt.

@@ -9,15 +9,23 @@ import (
 // longWait is how long a program must have waited for a terminator before it may give up, as the Go SDK does.
 const longWait = sim.Minute
 
-// timeouts finds the binds that programs give up because of a fault that lasts, such as a stalled link. Each of them is
-// a cause: the program cannot know of its terminator, so one fault can have it deleted every minute.
-// The same holds for the connections that a program closes, because its link is too slow for its probes.
+// timeouts finds the binds that programs give up because of a fault that lasts, and the connections that they close
+// because their link is too slow for their probes. The program cannot know of its terminator, so such a timeout is a
+// cause. But once a terminator of that program has been written since the first of a series, the program's own work may
+// be what it waits for. Later timeouts then explain nothing, unless the scenario lets no answer reach the program.
 type timeouts struct {
-	hasFault    func(router, program sim.NodeID) bool // nil if that is not known
+	// These are nil if that is not known.
+	hasFault, blocksAnswers func(router, program sim.NodeID) bool
+
 	unconfirmed map[bind]*wait
 	givenUp     map[bind]scope.Scope // until the router hears of it; the id 0 stands for the whole connection
 	delays      map[[2]sim.NodeID]delay
+	series      map[scope.Scope]timeoutSeries
+	lastWrite   map[scope.Scope]int64 // by router and program
 }
+
+// A timeoutSeries has the arrivals of the first and the last of some timeouts, between which no other cause has come.
+type timeoutSeries struct{ first, last int64 }
 
 // A delay is what the scenario adds to one direction of a link.
 type delay struct {
@@ -41,10 +49,15 @@ type wait struct {
 	inTransit bool
 }
 
-// WatchFaultsOf gives the judge a function that reports whether a fault is in force that reaches the terminators of a
-// program on a router. Without one, only a message that is still in the network explains why a program gives up.
-func (j *Judge) WatchFaultsOf(inForce func(router, program sim.NodeID) bool) {
-	j.timeouts.hasFault = inForce
+// WatchFaultsOf gives the judge two functions about the terminators of a program on a router, or with the program 0
+// about the router's own. One reports whether a fault is in force that reaches them, and the other whether no answer
+// can reach their host. Without them, only a message that is still in the network explains why a program gives up.
+func (j *Judge) WatchFaultsOf(inForce, blocksAnswers func(router, program sim.NodeID) bool) {
+	j.timeouts.hasFault, j.timeouts.blocksAnswers = inForce, blocksAnswers
+}
+
+func (t *timeouts) getsNoAnswer(s scope.Scope) bool {
+	return t.blocksAnswers != nil && t.blocksAnswers(s.Router, s.Program)
 }
 
 func (t *timeouts) faultReaches(listener scope.Scope) bool {
@@ -111,8 +124,21 @@ func (j *Judge) connectionClosed(node sim.NodeID, conn sim.ConnID) {
 
 // timeoutArrived handles the message by which a router learns that a program has given up a bind or a connection.
 func (j *Judge) timeoutArrived(b bind) {
-	if s, ok := j.timeouts.givenUp[b]; ok {
-		delete(j.timeouts.givenUp, b)
-		j.addCause(s, Mark{Name: "a timeout of", Node: s.Program})
+	t := &j.timeouts
+	s, ok := t.givenUp[b]
+	if !ok {
+		return
 	}
+	delete(t.givenUp, b)
+	series := t.series[s]
+	goesOn := series.last != 0 && series.last == j.causes.lastArrivals(s)[0].at && !t.getsNoAnswer(s)
+	if goesOn && t.lastWrite[scope.Scope{Router: s.Router, Program: s.Program}] > series.first {
+		return
+	}
+	j.addCause(s, Mark{Name: "a timeout of", Node: s.Program})
+	series.last = j.causes.lastArrivals(s)[0].at
+	if !goesOn {
+		series.first = series.last
+	}
+	t.series[s] = series
 }

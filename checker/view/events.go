@@ -86,6 +86,8 @@ func (v *View) Effect(s sim.Stamp, e *sim.Effect[model.Msg]) {
 		v.Channel(s.Node, m)
 	case model.NoteListener:
 		v.Listen(s.Node, m)
+	case model.NoteValues:
+		v.SetValues(s.Node, m)
 	case model.NoteGaveUp:
 		v.GiveUp(s.Node, m)
 	case model.NoteLeader:
@@ -136,6 +138,8 @@ func (v *View) applyFact(f ledger.Fact) {
 		}
 	case ledger.Ruled:
 		v.Rule(&f)
+	case ledger.Renewed, ledger.Updated:
+		v.Updated(f.Row.Term)
 	}
 }
 
@@ -192,6 +196,8 @@ func (v *View) Delete(term int32) (wentWrong bool) {
 		place.Hosted--
 	}
 	place.Deletes++
+	delete(v.lastDeleted, place.lastDeleted)
+	place.lastDeleted, v.lastDeleted[t.ID] = t.ID, t.Place
 	v.History.RemoveRow(term)
 	t.Row, t.Gone = false, v.Now
 	wasRight := !place.Wrong

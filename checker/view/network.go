@@ -164,11 +164,34 @@ func (x *network) canConnect(a, b sim.NodeID) bool {
 	if len(x.faults) == 0 {
 		return true
 	}
-	to, from := x.links[[2]sim.NodeID{a, b}], x.links[[2]sim.NodeID{b, a}]
+	return !x.isBlocked(a, b) && x.roundTrip(a, b) < model.DialWait
+}
+
+// isBlocked reports whether the scenario lets no round trip between two nodes end, however long they wait.
+func (x *network) isBlocked(a, b sim.NodeID) bool {
 	// A stall holds up only the present connections, and a router dials a controller again.
 	isControlChannel := x.bitOf(min(a, b)) != 0 && x.bitOf(max(a, b)) == 0 && max(a, b) <= x.lastRouter
 	stalled := (x.faults[fault{sim.LinkStalled, a, b}] || x.faults[fault{sim.LinkStalled, b, a}]) && !isControlChannel
-	return !to.partitioned && !from.partitioned && !stalled && to.delay+from.delay < model.DialWait
+	return x.partitioned(a, b) || stalled
+}
+
+// BlocksAnswers reports whether the scenario lets no answer to a write reach a router, or else a program on it,
+// whatever their timeouts are. A delay never does that.
+func (v *View) BlocksAnswers(router, program sim.NodeID) bool {
+	x, i := &v.net, v.Router(router)
+	switch {
+	case len(x.faults) == 0 || i < 0:
+		return false
+	case program != 0 && x.isBlocked(program, router):
+		return true
+	}
+	for k, ctl := range x.ctls {
+		isKnown := v.Routers[i].mayDial(k) || v.Routers[i].To(ctl)
+		if isKnown && v.serving.has(k) && !x.isBlocked(router, ctl) && !x.isBlocked(ctl, v.Leader.Node) {
+			return false
+		}
+	}
+	return true
 }
 
 // dialDisturbedAt returns the time of the last event that may have broken a connection between two nodes. a has the

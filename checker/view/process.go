@@ -44,6 +44,7 @@ func (v *View) Crash(node sim.NodeID) {
 		v.updateServingControllers()
 	}
 	v.endProcessFaults(node)
+	v.resetKeys(node)
 	if hasSDK := v.SDKs.HangUp(node); hasSDK {
 		v.updateListenerWants(node)
 	}

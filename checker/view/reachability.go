@@ -122,7 +122,7 @@ func (v *View) currentRoutes(p *Place) placeRoutes {
 	if p.Want == ledger.Wanted {
 		sets.expected, sets.connected = r.everKnown, r.routableFrom
 	}
-	if p.Hosted > 0 && v.programAnswers(p) {
+	if p.Hosted > 0 && v.programAnswers(p) && v.HasCurrentKey(p) {
 		sets.reachable = r.routableFrom
 		if v.Gossip != nil {
 			sets.reachable &= v.listingHosted(p) // the controller must have heard of the terminator

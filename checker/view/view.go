@@ -57,7 +57,9 @@ type View struct {
 	byNode           []int32 // position in Routers plus one, by NodeID
 	byPlace          map[ledger.Place]int32
 	byTerm           map[model.TermID]int32
-	sdkPlaces        [][]int32 // places of SDK terminators, by index less model.SDKIndex
+	lastDeleted      map[model.TermID]int32 // the place of each Place.lastDeleted
+	sdkPlaces        [][]int32              // places of SDK terminators, by index less model.SDKIndex
+	keys             map[uint16]uint32      // of programs, by the index of their listeners; nil until one has changed
 	servicePlaces    map[model.ServiceID][]int32
 	avoidableOutages int     // the number of routes that have one now
 	freeTerms        []int32 // unused positions in Terms
@@ -129,10 +131,11 @@ type Place struct {
 	Deletes uint64
 	Newest  model.TermID // its newest terminator id
 
-	wantedSince                sim.Time // when Want last changed
-	wantedIndex                uint64   // the end of the log at that time
-	wrongFrom                  sim.Time // when it last became wrong
-	createdAfter, deletedAfter uint64   // see takeNeed; the number of an event plus one
+	lastDeleted                model.TermID // of its rows
+	wantedSince                sim.Time     // when Want last changed
+	wantedIndex                uint64       // the end of the log at that time
+	wrongFrom                  sim.Time     // when it last became wrong
+	createdAfter, deletedAfter uint64       // see takeNeed; the number of an event plus one
 }
 
 // right reports whether the place has as many rows as it should, each of them hosted.
@@ -173,7 +176,8 @@ type Term struct {
 // cfg.Genesis with Begin.
 func New(cfg *model.Config) *View {
 	v := &View{Log: ledger.New(), byPlace: map[ledger.Place]int32{}, byTerm: map[model.TermID]int32{},
-		SDKs: ledger.Listeners{Hosts: cfg.SDKs}, net: newNetwork(cfg), Gossip: newGossip(cfg),
+		lastDeleted: map[model.TermID]int32{},
+		SDKs:        ledger.Listeners{Hosts: cfg.SDKs}, net: newNetwork(cfg), Gossip: newGossip(cfg),
 		scopes: scope.NewCluster(cfg), params: &cfg.Params, servicePlaces: map[model.ServiceID][]int32{}}
 	v.uses = map[sim.NodeID]*[maxControllers]use{}
 	v.History = history.New(history.Cluster{Now: &v.Now, Focus: &v.Focus, Controllers: v.net.ctls,
@@ -220,6 +224,21 @@ func (v *View) Place(router int32, service model.ServiceID, index uint16) int32 
 	}
 	v.updateWant(i)
 	return i
+}
+
+// FindPlace returns the position of a place, without adding it.
+func (v *View) FindPlace(p ledger.Place) (i int32, ok bool) {
+	i, ok = v.byPlace[p]
+	return i, ok
+}
+
+// PlaceOfRow returns the position of the place that has the row of an id, or whose last deleted row that was.
+func (v *View) PlaceOfRow(id model.TermID) (i int32, ok bool) {
+	if term := v.Term(id); term >= 0 && v.Terms[term].Row {
+		return v.Terms[term].Place, true
+	}
+	i, ok = v.lastDeleted[id]
+	return i, ok
 }
 
 // Term returns the position of a terminator id, or -1.

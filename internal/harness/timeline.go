@@ -206,7 +206,9 @@ func (t *Timeline[W]) Advance(end sim.Time, proceed func() bool) (bool, error) {
 // LeaveOut records that the simulation cannot do what the current directive asks for, whatever the seed. It returns
 // why, for the result of Row.On.
 func (t *Timeline[W]) LeaveOut(target Target, why string) string {
-	t.Current.LeftOut = t.resolver.HostName(target.Host) + " " + why
+	if t.Current != nil {
+		t.Current.LeftOut = t.resolver.HostName(target.Host) + " " + why
+	}
 	return why
 }
 

@@ -59,6 +59,7 @@ const (
 	fixCreateSetsValues     model.Suspect = 77
 	fixReportRowValues      model.Suspect = 78
 	fixAwaitDuplicate       model.Suspect = 81
+	fixWaitForSlowLink      model.Suspect = 85
 )
 
 func (c *controller) has(s model.Switch) bool { return c.cfg.On(s) }

@@ -194,6 +194,9 @@ func (c *controller) canonRouters(v *sim.Canon) {
 		v.Int("replay", int64(len(history.changes)))
 		history.canonStale(v)
 		v.Flag("connected", ch.connected())
+		if ch.silentStarts > 0 {
+			v.Int("silent starts", int64(ch.silentStarts))
+		}
 		if !ch.connected() {
 			continue
 		}

@@ -39,12 +39,12 @@ func (c *controller) timeOutOps() {
 		switch {
 		case op.isDuplicate: // The router is told to ask again, which does not count as a refusal.
 			c.complete(op, model.RateLimited, noIndex)
+		case c.keepsWaiting(op):
+			c.setDeadline(op, c.params.ForwardTimeout)
 		case op.stage == stageIndex:
 			c.complete(op, model.WaitIndexTimeout, op.index)
 		case op.stage == stageParked:
 			c.complete(op, model.RateLimited, noIndex)
-		case c.keepsWaitingForLeader(op):
-			c.setDeadline(op, c.params.ForwardTimeout)
 		default:
 			c.complete(op, c.leaderUnreachableCode(&op.requester), noIndex)
 		}

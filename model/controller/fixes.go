@@ -84,29 +84,45 @@ func (c *controller) postponesReset(routerLogIndex uint64) bool {
 	return c.db.applied < routerLogIndex && c.applies(fixLeaderCatchesUp)
 }
 
-// keepsWaitingForLeader fixes S56. It reports whether a follower goes on waiting for the answer to a router's write
-// that it has forwarded. While the leader stays the same, it still has that write, so a repetition would only make its
-// backlog longer.
-func (c *controller) keepsWaitingForLeader(op *writeOp) bool {
-	const longestWait = sim.Minute
-	isOfRouter := slices.Contains([]opPurpose{forCreate, forConfirm, forRemove}, op.requester.purpose)
+// isOwnDesign reports whether the controller runs one of Gyre's own algorithms, and not a release of OpenZiti.
+func (c *controller) isOwnDesign() bool { return c.release == model.Reference || c.db.ideal }
+
+// keepsWaiting fixes S56. It reports whether a follower goes on waiting for the outcome of a router's write that it has
+// forwarded. While the leader stays the same, it still has that write, so a repetition would only make its backlog
+// longer. Where other fixes pass on the success of a write that this follower has yet to apply, it need not wait.
+func (c *controller) keepsWaiting(op *writeOp) bool {
+	purpose := op.requester.purpose
+	isOfRouter := slices.Contains([]opPurpose{forCreate, forConfirm, forRemove, forUpdate}, purpose)
 	isWithLeader := op.stage == stageReply && op.peer == c.log.Leader()
-	return isOfRouter && isWithLeader && c.now.Sub(op.submittedAt) < longestWait && c.applies(fixWaitForSlowLeader)
+	awaitsApply := op.stage == stageIndex && (purpose == forUpdate || c.isOwnDesign())
+	return isOfRouter && (isWithLeader || awaitsApply) && (c.isOwnDesign() || c.applies(fixWaitForSlowLeader))
 }
 
-// dropsRepetition belongs to the fixes for S34 and S37. It reports whether the leader drops a router's create or
-// remove, because it has had the same in its log for longer than a request's timeout. The router gets the answer to
-// that one, or asks again. If each repetition became an entry, a slow leader would fall further and further behind.
+// dropForward drops a follower's write. A follower that keeps waiting has to be told.
+func (c *controller) dropForward(f *forwardedCommand) {
+	if c.isOwnDesign() || c.applies(fixWaitForSlowLeader) {
+		c.out.Send(f.conn, model.Msg{Kind: model.ForwardReply, Req: f.req, Code: model.RateLimited})
+	}
+}
+
+// dropsRepetition belongs to the fixes for S34, S37 and S78. It reports whether the leader drops a router's write,
+// because it has had the same in its log for longer than a request's timeout. The router gets the answer to that one,
+// or asks again. If each repetition became an entry, a slow leader would fall further and further behind.
 func (c *controller) dropsRepetition(e *model.Entry) bool {
 	fix, terms := fixAcceptLateRemoval, e.Terms
 	if isConfirmation := e.Update.Fields == attr.AllFields; isConfirmation || e.Verb == model.CreateTerm {
-		fix, terms = fixCreateTimesOut, []model.TermID{e.Term}
+		fix = fixCreateTimesOut
+	} else if e.Verb == model.UpdateTerm {
+		fix = fixReportRowValues
 	}
-	if e.Origin != model.ByRouter || len(terms) == 0 || !c.log.IsLeader() || !c.has(fix) {
+	if len(terms) == 0 {
+		terms = []model.TermID{e.Term}
+	}
+	if e.Origin != model.ByRouter || !c.log.IsLeader() || !c.isOwnDesign() && !c.has(fix) {
 		return false
 	}
 	isNew := func(term model.TermID) bool { return !c.hasOverdueWrite(e, term) }
-	return !slices.ContainsFunc(terms, isNew) && c.applies(fix)
+	return !slices.ContainsFunc(terms, isNew) && (c.isOwnDesign() || c.applies(fix))
 }
 
 // hasOverdueWrite reports whether the same write of a terminator has waited in the log beyond a request's timeout.
@@ -116,8 +132,10 @@ func (c *controller) hasOverdueWrite(write *model.Entry, term model.TermID) bool
 		if op.stage != stageLog || c.now.Sub(op.submittedAt) <= c.params.RequestTimeout {
 			continue
 		}
-		if e := op.entry; e.Origin == model.ByRouter && e.Verb == write.Verb && e.Router == write.Router &&
-			e.Update == write.Update && (e.Term == term || slices.Contains(e.Terms, term)) {
+		e := op.entry
+		isSameDecision := e.Update == write.Update && e.Gen == write.Gen && slices.Equal(e.Gens, write.Gens)
+		if e.Origin == model.ByRouter && e.Verb == write.Verb && e.Router == write.Router && isSameDecision &&
+			(e.Term == term || slices.Contains(e.Terms, term)) {
 			return true
 		}
 	}

@@ -122,10 +122,8 @@ func (c *controller) enqueueForwarded(from sim.NodeID, conn sim.ConnID, m model.
 func (c *controller) serveForward() {
 	q := c.readyForwards()
 	f := q.pop()
-	if c.now > f.expires && c.applies(fixDropExpiredForwards) {
-		return
-	}
-	if c.dropsRepetition(f.body) {
+	if c.now > f.expires && c.applies(fixDropExpiredForwards) || c.dropsRepetition(f.body) {
+		c.dropForward(&f)
 		return
 	}
 	q.busyWorkers++

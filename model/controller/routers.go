@@ -14,6 +14,7 @@ type channel struct {
 	conn          sim.ConnID // 0 is none
 	connectedAt   sim.Time
 	lastHeard     sim.Time
+	silentStarts  uint8        // the connections in a row that were closed before anything had come; see silentAt
 	backlog       []backlogMsg // messages that wait for room in the send queue
 	untrackedConn sim.ConnID   // a connection that is open but not in the table (B42)
 	// release of the router, in a run with several releases; 0 if it is that of this controller
@@ -61,9 +62,8 @@ func (c *controller) keepsConnection(ch *channel) bool {
 // tellsTwinsApart reports whether a second process may claim a router's identity, and Gyre's own algorithms have to
 // refuse it as the fix for S24 does. Any other router that dials again has lost its connection, and need not wait.
 func (c *controller) tellsTwinsApart(router sim.NodeID) bool {
-	isOwnDesign := c.release == model.Reference || c.db.ideal
 	hasTwin := slices.ContainsFunc(c.cfg.Twins, func(t model.Twin) bool { return t.Of == router })
-	return isOwnDesign && hasTwin
+	return c.isOwnDesign() && hasTwin
 }
 
 // refuseAfterHandshake closes a new connection after the router believes that it has connected (ziti#4196). It gets
@@ -76,6 +76,9 @@ func (c *controller) refuseAfterHandshake(ch *channel, conn sim.ConnID) {
 }
 
 func (c *controller) acceptRouter(ch *channel, conn sim.ConnID) {
+	if ch.lastHeard > ch.connectedAt {
+		ch.silentStarts = 0
+	}
 	ch.conn, ch.connectedAt, ch.lastHeard, ch.release = conn, c.now, c.now, 0
 	c.sendInitialAddresses(ch)
 	if c.gossip == nil { // with gossip, interceptGossip validates after the router's hello
@@ -218,9 +221,14 @@ func (c *controller) flushBacklogs() {
 }
 
 // silentAt returns when a channel will be closed if it stays silent. That is never earlier than twice the timeout
-// after it has connected.
+// after it has connected. With the fix for S85, that time doubles with each connection in a row on which nothing has
+// come, because the router's first message needs a round trip.
 func (c *controller) silentAt(ch *channel) sim.Time {
-	return max(ch.lastHeard.Add(c.params.CloseSilent), ch.connectedAt.Add(2*c.params.CloseSilent)) + 1
+	first := 2 * c.params.CloseSilent
+	if ch.lastHeard == ch.connectedAt {
+		first <<= ch.silentStarts
+	}
+	return max(ch.lastHeard.Add(c.params.CloseSilent), ch.connectedAt.Add(first)) + 1
 }
 
 // watchSilence arms one timer for all channels. A message that arrives does not move the timer. When it fires, it
@@ -244,6 +252,10 @@ func (c *controller) closeSilentChannels() {
 			continue
 		}
 		if c.silentAt(ch) <= c.now {
+			const mostDoublings = 8
+			if ch.lastHeard == ch.connectedAt && (c.isOwnDesign() || c.applies(fixWaitForSlowLink)) {
+				ch.silentStarts = min(ch.silentStarts+1, mostDoublings)
+			}
 			c.out.Close(ch.conn)
 			c.clearChannel(ch)
 			continue

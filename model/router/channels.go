@@ -33,6 +33,7 @@ type channel struct {
 
 	conn     sim.ConnID // 0 unless greeting or ready
 	lastDial uint64     // number of the latest dial; answers to earlier ones are stale
+	dialedAt sim.Time   // when that began
 
 	registered      bool
 	listed          bool   // the router's own list of members, which it saves, has the controller
@@ -151,6 +152,7 @@ func (r *Router) handleHello(ch *channel) {
 	} else {
 		r.openChannel(ch)
 	}
+	r.allowForSlowLink(ch)
 	// In some releases the router tells every controller how far its data model is, to get the missing changes.
 	if r.profile.tellsIndex {
 		r.transmit(ch, model.Msg{Kind: model.Subscribe, Index: r.model.index})

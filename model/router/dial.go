@@ -82,7 +82,7 @@ func (d *redialPolicy) canon(c *sim.Canon, r *Router) {
 
 // dial dials a controller. Each dial has a number, so that the router can ignore the result of an earlier one.
 func (r *Router) dial(ch *channel) {
-	ch.phase = phaseDialing
+	ch.phase, ch.dialedAt = phaseDialing, r.now
 	ch.lastDial++
 	r.out.Dial(ch.ctrl, model.Msg{Kind: model.OpConnect, Peer: ch.ctrl, Req: ch.lastDial})
 }

@@ -25,10 +25,11 @@ type heartbeat struct {
 	unresponsive bool
 	nextCheck    sim.Time // the check that the timer is armed for, or longAgo
 	reconnected  sim.Time // when silence made the router reconnect, or longAgo if a reply has come since
+	replyDue     sim.Time // before which no reply can have come over a slow link, or 0; see allowForSlowLink
 }
 
 // silentSince returns the time from which the present stage of silence is measured.
-func (b *heartbeat) silentSince() sim.Time { return max(b.lastAnswered, b.reconnected) }
+func (b *heartbeat) silentSince() sim.Time { return max(b.lastAnswered, b.reconnected, b.replyDue) }
 
 func (b *heartbeat) begin(now sim.Time) {
 	*b = heartbeat{started: now, lastSent: longAgo, lastAnswered: now, nextCheck: longAgo, reconnected: longAgo}
@@ -147,6 +148,16 @@ func (r *Router) runHeartbeatCheck(ch *channel) {
 	r.scheduleHeartbeatCheck(ch)
 }
 
+// allowForSlowLink fixes S85. The handshake has shown how long a round trip takes, and the first reply to a heartbeat
+// cannot come sooner. So the silence of a new connection counts only from then on.
+func (r *Router) allowForSlowLink(ch *channel) {
+	roundTrip := r.now.Sub(ch.dialedAt)
+	if roundTrip > r.params.Unresponsive && (r.cfg.Release >= model.Reference || r.applies(fixWaitForSlowLink)) {
+		ch.heartbeat.replyDue = r.now.Add(roundTrip)
+		r.scheduleHeartbeatCheck(ch)
+	}
+}
+
 // handleSilence closes a channel that has been silent too long. With the fix for S59, the channel first only loses its
 // connection and stays registered, and is closed if it stays silent for as long again (CheckHeartBeat in
 // router/env/ctrl.go, 9c3c9033b).
@@ -188,7 +199,7 @@ func (r *Router) noteResponsive(ch *channel, responsive bool) {
 
 // handleHeartbeatReply handles the reply to a heartbeat.
 func (r *Router) handleHeartbeatReply(ch *channel, m *model.Msg) {
-	ch.heartbeat.lastAnswered, ch.heartbeat.reconnected = r.now, longAgo
+	ch.heartbeat.lastAnswered, ch.heartbeat.reconnected, ch.heartbeat.replyDue = r.now, longAgo, 0
 	ch.heartbeat.latency = r.now.Sub(sim.Time(m.Req))
 	r.scheduleHeartbeatCheck(ch)
 }
@@ -213,6 +224,9 @@ func (b *heartbeat) Canon(c *sim.Canon) {
 		c.When("sent", b.lastSent)
 	}
 	c.When("answered", b.lastAnswered)
+	if b.replyDue != 0 {
+		c.When("due", b.replyDue)
+	}
 	if b.reconnected != longAgo {
 		c.When("reconnected", b.reconnected)
 	}

@@ -91,8 +91,9 @@ type Router struct {
 	unansweredRemoves []model.Msg
 	denied            []model.TermID // ascending
 
-	pendingUpdates  []pendingUpdate // oldest first
-	updateDoublings uint8           // of their timeout
+	pendingUpdates []pendingUpdate // oldest first
+	lateUpdates    []pendingUpdate // those that have timed out, and may still be answered
+	updateTimeout  sim.Duration    // 0 unless it has grown
 
 	tunnelerStarted bool // the tunneler runs
 	tunnel          tunnel

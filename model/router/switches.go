@@ -37,6 +37,7 @@ const (
 	fixRevokeOnlyOwn           model.Suspect = 55
 	fixCreateKeepsHealth       model.Suspect = 75
 	fixReportRowValues         model.Suspect = 78
+	fixWaitForSlowLink         model.Suspect = 85
 )
 
 func (r *Router) has(s model.Switch) bool { return r.cfg.On(s) }

@@ -27,8 +27,10 @@ type router struct {
 	givenUp bool
 	chosen  bool // the program wants a terminator there
 
-	dialAt, bindAt        sim.Time // not before
-	failedDials, refusals uint32   // in a row
+	dialedAt, heardAt     sim.Time     // when the last dial began, and when the router last showed that it is there
+	roundTrip             sim.Duration // of that dial, if it took longer than half of probeWait; only with the fix for S85
+	dialAt, bindAt        sim.Time     // not before
+	failedDials, refusals uint32       // in a row
 }
 
 // bind is what the SDK asked of a router (edgeHostConn).
@@ -55,7 +57,7 @@ func (h *Host) makeMoreListeners() {
 		case r.connected() && h.now >= r.bindAt:
 			h.sendBind(l, r)
 		case !r.connected() && h.now >= r.dialAt:
-			r.dialing = true
+			r.dialing, r.dialedAt = true, h.now
 			h.out.Dial(r.node, model.Msg{Kind: model.SDKBind})
 		}
 	})
@@ -226,6 +228,7 @@ func (h *Host) giveUpUnconfirmed() {
 func (h *Host) handleRouterUp(in *sim.Input[model.Msg]) {
 	r := h.routerOf(in.From)
 	r.dialing, r.conn, r.failedDials, r.bindAt = false, in.Conn, 0, h.now
+	h.measureRoundTrip(r)
 	if !r.listed { // a controller has taken its address back meanwhile, and the client believes that
 		h.closeChannel(r)
 		return
@@ -276,7 +279,7 @@ func (h *Host) handleRouterMessage(in *sim.Input[model.Msg]) {
 		return
 	}
 	// Any message shows that the channel is alive.
-	r.probeUnanswered = false
+	r.probeUnanswered, r.heardAt = false, h.now
 	m := &in.Msg
 	i := slices.IndexFunc(h.binds, func(b bind) bool { return b.serial == m.Req })
 	bindExists := i >= 0
@@ -341,6 +344,10 @@ func (r *router) canon(c *sim.Canon, now sim.Time) {
 	c.Flag("given up", r.givenUp)
 	if r.probeUnanswered {
 		c.Flag("probed", true)
+	}
+	if r.roundTrip > 0 && r.connected() {
+		c.Int("round trip", int64(r.roundTrip))
+		c.When("heard", r.heardAt)
 	}
 	for _, at := range []sim.Time{r.dialAt, r.bindAt} {
 		if at > now {

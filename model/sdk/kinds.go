@@ -57,6 +57,7 @@ const (
 	fixRedialSoon        model.Suspect = 49
 	fixProbeTimesOut     model.Suspect = 82
 	fixKeepTerminator    model.Suspect = 84
+	fixWaitForSlowLink   model.Suspect = 85
 )
 
 // rebindLikeGo is the reaction of sdk-golang to the end of a bind: it binds again at once, and refreshes its session.

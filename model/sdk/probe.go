@@ -38,10 +38,19 @@ func (h *Host) sendProbes() {
 func (h *Host) closeSilent() {
 	for i := range h.routers {
 		r := &h.routers[i]
-		if r.probeUnanswered && (h.config.Client.Kind != model.JVMClient || h.applies(fixProbeTimesOut)) {
+		mayBeSlow := r.roundTrip > 0 && h.now.Sub(r.heardAt) <= r.roundTrip+probeEveryC+probeWait
+		if r.probeUnanswered && !mayBeSlow && (h.config.Client.Kind != model.JVMClient || h.applies(fixProbeTimesOut)) {
 			h.closeChannel(r)
 			r.failedDials++
 		}
 	}
 	h.makeMoreListeners()
+}
+
+// measureRoundTrip fixes S85. It is called when a dial has succeeded, which shows how long a probe's answer will take.
+func (h *Host) measureRoundTrip(r *router) {
+	r.heardAt, r.roundTrip = h.now, 0
+	if took := h.now.Sub(r.dialedAt); took > probeWait/2 && h.applies(fixWaitForSlowLink) {
+		r.roundTrip = took
+	}
 }

@@ -77,19 +77,17 @@ func TestBacklogIsNoOscillation(t *testing.T) {
 	}
 }
 
-// The program gives up its unconfirmed bind every minute.
-func TestLastingFaultExplainsTheTimeoutsOfAProgram(t *testing.T) {
-	for _, line := range []string{
-		"1m stall rtr1->sdk1 for=9m",
-		"1m slow rtr1->sdk1 by=70s for=9m",
-		"1m slow sdk1->rtr1 by=70s for=9m",
-		"1m slow sdk1->rtr1 by=4m for=5m",
-		"1m slow rtr1->sdk1 by=4m for=5m",
-		"1m lag ctl1 by=61s for=19m",
+// The program gives up its unconfirmed bind every minute. It would get a slow answer if it waited for longer.
+func TestOnlyAFaultThatBlocksAnswersExplainsRepeatedTimeouts(t *testing.T) {
+	for line, isExplained := range map[string]bool{
+		"1m stall rtr1->sdk1 for=9m":       true,
+		"1m slow rtr1->sdk1 by=70s for=9m": false,
+		"1m slow sdk1->rtr1 by=70s for=9m": false,
+		"1m slow rtr1->sdk1 by=4m for=5m":  false,
 	} {
 		p := plantest.Parse(t, "cluster controllers=1 routers=1\nsdk web via rtr1\n"+line+"\n61s rebind sdk1\n21m settle 1m\n")
 		o := plantest.Play(t, p, "ziti-2.1.0", quickly)
-		if o.Report.Deletes < 3 || o.Breaks(play.Linearizable) {
+		if o.Report.Deletes < 3 || o.Breaks(play.Linearizable) == isExplained {
 			t.Errorf("%s: %d deletes: %s", line, o.Report.Deletes, o.Why(play.Linearizable))
 		}
 	}

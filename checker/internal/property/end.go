@@ -24,6 +24,20 @@ type End struct {
 	Confirmations       []sim.Time
 	Answers, LifeCycles verdict.Verdict
 	IllegalLifeCycle    bool
+	Loops               []Loop // for checker.Harm
+}
+
+// A Loop is a series of writes of one terminator while the scenario has stood still for it. Its router has asked for
+// each of them after the one before had been applied.
+type Loop struct {
+	verdict.Subject
+	Writes     uint64
+	From, To   sim.Time // of the first and the last
+	LongestGap sim.Duration
+	// IsUnanswered means that the scenario has let no answer reach its host, which therefore had to ask again.
+	IsUnanswered bool
+	// IsOver means that the scenario has stood still for long enough afterwards to show that it has ended.
+	IsOver bool
 }
 
 // placeCounts counts the places of connected routers, except those whose programs hang or are cut off.

@@ -65,7 +65,7 @@ func NewRun(cfg *model.Config, v *view.View, m *cause.Memory) *Run {
 		Linear: linear.New(cfg), lastReached: map[sim.NodeID]sim.Time{},
 	}
 	r.Members.Init(cfg)
-	r.Linear.WatchFaultsOf(v.HasFaultFor)
+	r.Linear.WatchFaultsOf(v.HasFaultFor, v.BlocksAnswers)
 	r.Linear.WatchReach(v.Reached)
 	r.Linear.WatchLastingFaults(v.IsInForce, r.Causes.UndidItself)
 	v.ReachedLate = r.Linear.ReachedLate

@@ -51,6 +51,18 @@ func (r *Run) placePast(place int32, extra sim.Duration) bool {
 		(r.Clock.Settled() || r.View.Healthy(place) && !r.View.HasMixedVersions())
 }
 
+// HasTakenTooLong reports whether work that began at a time has taken longer than converging does without faults.
+// Unlike PastDeadline, no fault that is in force postpones that.
+func (r *Run) HasTakenTooLong(began sim.Time) bool {
+	return r.PastReaction(began, bound.OneByOne(&r.Config.Params, r.View.NumPlaces()))
+}
+
+// GetsNoAnswer reports whether the scenario lets no answer reach the host of a place.
+func (r *Run) GetsNoAnswer(place int32) bool {
+	s := r.ScopeOf(place)
+	return r.View.BlocksAnswers(s.Router, s.Program)
+}
+
 // RouterPastDeadline is like PastDeadline, for what a router does about no particular terminator. An event that has
 // reached any of its terminators can explain that.
 func (r *Run) RouterPastDeadline(router sim.NodeID) bool {

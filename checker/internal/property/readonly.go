@@ -16,8 +16,11 @@ import (
 type queries interface {
 	Router(node sim.NodeID) int32
 	Place(router int32, service model.ServiceID, index uint16) int32
+	FindPlace(p ledger.Place) (i int32, ok bool)
+	PlaceOfRow(id model.TermID) (i int32, ok bool)
 	Term(id model.TermID) int32
 
+	BlocksAnswers(router, program sim.NodeID) bool
 	DisturbedAt(ctl sim.NodeID) sim.Time
 	Hangs(node sim.NodeID) bool
 	HasMixedVersions() bool

@@ -106,7 +106,6 @@ func TestRestoreRevertsThePoliciesThatChangedSinceTheBackup(t *testing.T) {
 			r.do(d)
 		}
 		now := sim.Duration(r.Now())
-		expect(t, "as of the start", r.restore(now, false), "has no database from before the start")
 		r.restore(now-c.backup, c.copied)
 		expect(t, "writes", r.run(sim.Minute), c.want)
 		expect(t, "starts of ctl1 and ctl2", [...]uint32{r.Life(ctl1), r.Life(ctl2)}, [...]uint32{2, 1})

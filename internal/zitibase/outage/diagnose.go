@@ -130,6 +130,9 @@ func (w *Watch) brokenPath(target *view.Place) (o Obstacle, hostName string) {
 	o.Host, o.Ends = hostName+" at "+routerName, "restart "+hostName+", or restart "+routerName
 	o.Why = "nothing passes from the client's controller over " + routerName + " to " + hostName +
 		", or one of them hangs"
+	if !w.view.HasCurrentKey(target) {
+		o.Why = "its terminator has a key that " + hostName + " no longer has"
+	}
 	return o, hostName
 }
 

@@ -18,6 +18,7 @@ type episode struct {
 	otherDeletes    uint64 // deletes between two cycles that had another cause, such as an edit
 	interruptions   uint64 // such deletes since the newest cycle; they count once another cycle follows
 	proven          bool
+	isEndless       bool     // one of its deletes counts only because its loop has lasted so long
 	inFocus         bool     // it has several deletes, and the last is not before the time of Checker.Focus
 	phase           uint64   // the event that began the quiet phase of the newest cycle
 	lastDelete      sim.Time // that ended a cycle

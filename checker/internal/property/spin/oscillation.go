@@ -33,6 +33,9 @@ const (
 // A cause outranks nearness: a cycle counts however many outside events occur during it, unless one of them can have
 // caused the delete. See explainedByEvent.
 //
+// No fault explains a loop for ever, unless it lets no answer reach the host. So a delete that renews a loop counts
+// once that loop has lasted longer than converging takes, even if requests still time out. See loops.
+//
 // A row that is updated without end oscillates too, although it is never deleted. See rewrites.
 type noSpin struct {
 	spins         []*spinState // by place; nil until the terminator first undoes itself
@@ -40,6 +43,7 @@ type noSpin struct {
 	busiestCycles uint64
 	isProven      bool // some terminator has spun
 	churn         churn
+	loops         loops
 	rewrites      rewrites
 	reasons       deleteReasons
 }
@@ -106,8 +110,12 @@ func (x *noSpin) Follow(r *property.Run, e *property.Event) {
 	switch e.Kind {
 	case property.OutsideEvent:
 		x.busiestPlace, x.busiestCycles = property.NoPlace, 0
+	case property.RequestSent, property.UpdateSent:
+		x.loops.recordRequest(r, e)
 	case property.RowCreated:
+		x.loops.recordWrite(r, e)
 		if state := x.stateOf(e.Place); state != nil {
+			state.endLoopOfEarlierPhase(r, e.Place)
 			state.recordCreate(e.Stamp.At)
 		}
 		r.Lasso.RecordAction(e.Stamp.At, e.Place, false /* deleted */)
@@ -116,12 +124,13 @@ func (x *noSpin) Follow(r *property.Run, e *property.Event) {
 		}
 	case property.ValuesWanted:
 		x.rewrites.recordChange(e.Msg)
-	case property.RowUpdated:
-		x.isProven = x.rewrites.recordWrite(r, e) || x.isProven
+	case property.RowUpdated, property.RowRepeated:
+		x.isProven = x.rewrites.recordWrite(r, e, x.loops.recordWrite(r, e)) || x.isProven
 	case property.RowDeleted:
 		x.reasons.add(r, e)
+		isEndless := x.loops.recordWrite(r, e)
 		if r.View.PlaceAt(e.Place).Want == ledger.Wanted {
-			x.countCycle(r, e.Stamp, e.Term)
+			x.countCycle(r, e.Stamp, e.Term, isEndless)
 			x.churn.recordDelete(r, e.Place)
 		} else if state := x.stateOf(e.Place); state != nil && state.survived(r, e.Term) {
 			state.across, state.longestLife = cycleCount{}, 0
@@ -136,11 +145,17 @@ func (x *noSpin) Follow(r *property.Run, e *property.Event) {
 // The delete is part of one if no outside event, such as a fault, can be blamed: either the row's own create caused it,
 // or it comes too late to be a reaction to such an event. Enough consecutive cycles of this kind prove a spin. Any
 // other delete interrupts the series (the episode).
-func (x *noSpin) countCycle(r *property.Run, s sim.Stamp, t *view.Term) {
+func (x *noSpin) countCycle(r *property.Run, s sim.Stamp, t *view.Term, isEndless bool) {
+	if state := x.stateOf(t.Place); state != nil {
+		state.endLoopOfEarlierPhase(r, t.Place)
+	}
 	history := r.Causes.Of(t)
-	causedByCreate, tooLateForReaction := history.ByCreate, r.ReactionsOver(t.Place)
+	isOwnDoing := !history.ByEdit && !history.HasPendingEdit
+	causedByCreate, tooLateForReaction := history.ByCreate, isEndless && isOwnDoing || r.ReactionsOver(t.Place)
 	if !causedByCreate && !tooLateForReaction {
-		if state := x.stateOf(t.Place); state != nil {
+		if isOwnDoing && x.loops.isLong(r, t.Place) {
+			x.ensureState(t.Place).recordDelete(r, s, t) // It proves nothing, but a report has to count it.
+		} else if state := x.stateOf(t.Place); state != nil {
 			state.interrupt(r, t)
 		}
 		return
@@ -149,6 +164,7 @@ func (x *noSpin) countCycle(r *property.Run, s sim.Stamp, t *view.Term) {
 	state := x.ensureState(t.Place)
 	r.Causes.MarkUndone(t.Place)
 	state.recordDelete(r, s, t)
+	state.current.isEndless = state.current.isEndless || isEndless && !causedByCreate
 	if createdAfterLastCycle := history.CreateStep > state.lastCycleEnd; createdAfterLastCycle {
 		x.endCycle(r, s, t, tooLateForReaction)
 	}
@@ -254,6 +270,14 @@ func (p *spinState) interrupt(r *property.Run, t *view.Term) {
 	p.current.interruptions++
 }
 
+// endLoopOfEarlierPhase ends the episode of an endless loop once an outside event has come. A backlog that the log then
+// works off would distort its figures.
+func (p *spinState) endLoopOfEarlierPhase(r *property.Run, place int32) {
+	if p.current.isEndless && p.current.proven && p.current.phase != r.PhaseOf(place).Event {
+		p.endEpisode()
+	}
+}
+
 // survived reports whether row t has lived much longer than the rows that have undone themselves.
 func (p *spinState) survived(r *property.Run, t *view.Term) bool {
 	return r.Now().Sub(r.Causes.Of(t).CreatedAt) > 2*p.longestLife
@@ -317,6 +341,7 @@ func (x *noSpin) Verdict(r *property.Run, end *property.End) verdict.Verdict {
 	if len(end.Places) == 0 {
 		return verdict.Verdict{Status: verdict.NotJudged, Text: "no terminator was ever wanted or created"}
 	}
+	end.Loops = x.loops.list(r)
 	worst, worstPlace, spinning := x.worstSpin(r, end.Places)
 	if worst == nil {
 		if v, found := x.rewrites.verdict(r, end.Places); found {

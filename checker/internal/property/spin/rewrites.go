@@ -10,15 +10,16 @@ import (
 	"gyre/sim"
 )
 
-// rewritesToProve is how many updates of a row in one quiet phase prove an oscillation, if each comes after the
-// deadline for converging.
-const rewritesToProve = 4
+// writesToProve is how many writes of a row in one quiet phase prove an oscillation, if each comes after the deadline
+// for converging.
+const writesToProve = 4
 
-// rewrites finds rows that are updated without end. Such a row is never deleted, so it has no cycles to count, and it
-// does not matter whether the writes change it.
+// rewrites finds rows that are updated without end, or deleted without end although they are gone. Such a row has no
+// cycles to count, and it does not matter whether the writes change it.
 //
 // The deadline does not grow with the number of updates that hosts have asked for, although a slow log may still be
-// working through them. So each change of values also explains one write to each row, however late.
+// working through them. So each change of values also explains one write to each row, however late. A write
+// that renews a loop is no such backlog, and no fault postpones its deadline.
 type rewrites struct {
 	series  map[int32]*rewriteSeries // by place
 	changes map[hostedService]uint64 // that hosts have made
@@ -36,9 +37,10 @@ type rewriteSeries struct {
 	phase       uint64 // the event that began the quiet phase of the late ones
 	late        uint64 // those after the deadline that no change explains
 	first, last sim.Stamp
+	isDelete    bool // the last of those has deleted a row that was gone
 }
 
-func (s *rewriteSeries) isProven() bool { return s.late >= rewritesToProve }
+func (s *rewriteSeries) isProven() bool { return s.late >= writesToProve }
 
 func (x *rewrites) recordChange(note *model.Msg) {
 	if x.changes == nil {
@@ -47,8 +49,8 @@ func (x *rewrites) recordChange(note *model.Msg) {
 	x.changes[hostedService{note.Service, note.N}]++
 }
 
-// recordWrite counts an update of a row, and reports whether the row is proven to oscillate.
-func (x *rewrites) recordWrite(r *property.Run, e *property.Event) bool {
+// recordWrite counts such a write, and reports whether the row is proven to oscillate.
+func (x *rewrites) recordWrite(r *property.Run, e *property.Event, isEndless bool) bool {
 	if x.series == nil {
 		x.series = map[int32]*rewriteSeries{}
 	}
@@ -57,16 +59,19 @@ func (x *rewrites) recordWrite(r *property.Run, e *property.Event) bool {
 		s = new(rewriteSeries)
 		x.series[e.Place] = s
 	}
-	s.writes++
-	p := r.View.PlaceAt(e.Place)
-	if s.writes <= x.changes[hostedService{p.Service, p.Index}] || !r.PastDeadline(e.Place) {
+	isLate := isEndless
+	if p := r.View.PlaceAt(e.Place); e.Kind == property.RowUpdated {
+		s.writes++
+		isLate = isLate || s.writes > x.changes[hostedService{p.Service, p.Index}] && r.PastDeadline(e.Place)
+	}
+	if !isLate {
 		return s.isProven()
 	}
 	switch phase := r.PhaseOf(e.Place).Event; {
 	case s.late == 0 || s.phase != phase && !s.isProven():
 		s.phase, s.late, s.first, s.last = phase, 1, e.Stamp, e.Stamp
 	case s.phase == phase:
-		s.late, s.last = s.late+1, e.Stamp
+		s.late, s.last, s.isDelete = s.late+1, e.Stamp, !e.Term.Row
 	}
 	return s.isProven()
 }
@@ -85,9 +90,13 @@ func (x *rewrites) verdict(r *property.Run, places []int32) (v verdict.Verdict, 
 			Length: length, Going: r.Now().Sub(s.last.At) <= 2*period, Breaches: s.late, Problem: "rewritten",
 			Subject: r.Subject(place, id), Early: s.last.At < r.View.Focus(),
 		}
+		verb := "updated"
+		if s.isDelete {
+			verb = "deleted again"
+		}
 		v.Say(verdict.Sentence{Who: r.PlaceName(place), What: fmt.Sprintf(
-			"updated %s, every %s, from %s on, long after the last change or fault",
-			phrase.Times(s.late), phrase.Span(period), phrase.Time(s.first.At))})
+			"%s %s, every %s, from %s on, long after the last change or fault",
+			verb, phrase.Times(s.late), phrase.Span(period), phrase.Time(s.first.At))})
 		return v, true
 	}
 	return verdict.Verdict{}, false

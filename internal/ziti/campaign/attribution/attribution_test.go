@@ -94,9 +94,9 @@ func TestDocumentedScenarioBelongsToItsBug(t *testing.T) {
 		"S65": "linearizable=S65", "S66": "no-stuck=S66", "S73": "same-values=S73", "S74": "same-values=S74",
 		"S75": "same-values=S75", "S67": "reachable=S67", "S68": "reachable=S68", "S69": "no-orphan=S69",
 		"S78": "same-values=S78", "S79": "same-values=S79", "S80": "reachable=S80", "S81": "stays-converged=S81",
-		"S82": "no-missing=S82", "S83": "reachable=S83", "S84": "reachable=S84",
+		"S82": "no-missing=S82", "S83": "reachable=S83", "S84": "reachable=S84", "S85": "no-spin=S85",
 	}
-	ofNewestRelease := []string{"S67", "S68", "S69", "S79", "S80", "S84"}
+	ofNewestRelease := []string{"S67", "S68", "S69", "S79", "S80", "S84", "S85"}
 	for _, name := range longtest.Every(5, slices.Sorted(maps.Keys(wanted))) {
 		want, release := wanted[name], "ziti-2.1.0"
 		if slices.Contains(ofNewestRelease, name) {

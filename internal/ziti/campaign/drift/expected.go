@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"gyre/checker/verdict"
+	"gyre/internal/ziti/campaign/excuse"
 	"gyre/internal/ziti/campaign/judge"
 	"gyre/scenarios/plan"
 	"gyre/scenarios/play"
@@ -14,13 +15,26 @@ import (
 const nearbyEventsMax = 30_000_000
 
 // Expected compares a run with the expect blocks of its scenario. A violation that the run lacks is no mismatch if one
-// of the next judge.NearbySeeds has it. The runs with those seeds are returned as nearby. run makes the run of o with
-// another seed.
+// of the next judge.NearbySeeds has it, or an experiment on the run shows it. Those runs are returned as nearby. run
+// makes the run of o with another seed.
 func Expected(o *play.Outcome, run func(sim.Seed) (*play.Outcome, error)) (
 	mismatches []play.Mismatch, nearby []*play.Outcome, err error,
 ) {
 	isLost := func(m play.Mismatch) bool { return plan.Line{Text: m.Want}.Verdict() == verdict.Violated.String() }
 	mismatches = play.Mismatches(o)
+	take := func(other *play.Outcome) {
+		isFound := func(m play.Mismatch) bool { return isLost(m) && other.Breaks(m.Property) }
+		if slices.ContainsFunc(mismatches, isFound) {
+			mismatches, nearby = slices.DeleteFunc(mismatches, isFound), append(nearby, other)
+		}
+	}
+	if slices.ContainsFunc(mismatches, isLost) {
+		for _, experiment := range excuse.Test(o, play.Options{}, play.Run) {
+			if experiment.Outcome == excuse.Refuted {
+				take(experiment.Without)
+			}
+		}
+	}
 	var events uint64
 	for n := sim.Seed(1); n <= judge.NearbySeeds && events < nearbyEventsMax; n++ {
 		if !slices.ContainsFunc(mismatches, isLost) {
@@ -31,10 +45,7 @@ func Expected(o *play.Outcome, run func(sim.Seed) (*play.Outcome, error)) (
 			return nil, nil, err
 		}
 		events += other.Events
-		isFound := func(m play.Mismatch) bool { return isLost(m) && other.Breaks(m.Property) }
-		if slices.ContainsFunc(mismatches, isFound) {
-			mismatches, nearby = slices.DeleteFunc(mismatches, isFound), append(nearby, other)
-		}
+		take(other)
 	}
 	return mismatches, nearby, nil
 }

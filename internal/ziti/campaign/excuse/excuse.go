@@ -13,6 +13,9 @@
 // The correct algorithm is the reference or, for programs and upgrades, the newest release with all its fixes. One run
 // of it serves all harms. The second experiment begins with the step that the checks have named as the excuse, and then
 // halves the rest. Every harm is tested, whatever else the run violates. Harms that are alike share their reruns.
+//
+// A loop that a step has cut short gets another experiment, in which the scenario stands still for longer. If the loop
+// goes on, nothing excuses it, even if a correct algorithm has it too.
 package excuse
 
 import (
@@ -52,7 +55,7 @@ type Result struct {
 
 	// These are set only if the excuse is refuted.
 	Steps    []string      // that explain nothing
-	Without  *play.Outcome // the run of the scenario without them
+	Without  *play.Outcome // the run of the scenario without them or, for a loop, of the one that stands still
 	Property string        // that it violates
 }
 
@@ -60,10 +63,11 @@ type Result struct {
 // each harm that the checks have excused, apart from those that an earlier result refutes too.
 func Test(o *play.Outcome, options play.Options, run trial.RunFunc) (results []*Result) {
 	harms := harmsOf(o)
-	if len(harms) == 0 || o.Fault != nil || o.Limit != nil {
+	if len(harms)+len(o.Report.Harm.Loops) == 0 || o.Fault != nil || o.Limit != nil {
 		return nil
 	}
 	x := newExperiments(o, options, run)
+	results = x.testLoops()
 	x.endWith(harms)
 	control := controlOf(x.plan)
 	harms = slices.DeleteFunc(harms, func(h harm) bool {
@@ -213,6 +217,11 @@ func (x *experiments) spares(t control, steps group, h harm) bool {
 // stands returns the result for a harm whose excuse no run has refuted.
 func (x *experiments) stands(h harm, why string) *Result {
 	what, _, _ := h.describe(x.original.Names)
+	return x.result(what, why)
+}
+
+// result is stands for a harm that has been described.
+func (x *experiments) result(what, why string) *Result {
 	defer func() { x.unresolved = "" }()
 	if x.unresolved != "" {
 		return &Result{Text: what + ". It is not known whether the steps explain that: " + x.unresolved + "."}

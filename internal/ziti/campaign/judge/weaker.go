@@ -41,7 +41,7 @@ func IsWeakerForm(v, of *verdict.Verdict, harm *checker.Harm) bool {
 		includes := func(o checker.LongOutage) bool { // The outage of a new service begins a minute after it is wanted.
 			return o.Service == v.Subject.Service && o.From.Add(-sim.Minute) <= v.At && v.At <= o.To
 		}
-		isLoss := isWrong || v.Property == "stays-converged"
+		isLoss := isWrong || v.Property == "stays-converged" || v.Property == "same-values"
 		return isGivenUp || isLoss && slices.ContainsFunc(harm.LongOutages, includes)
 	case "converges":
 		return isWrong || isGivenUp

@@ -45,12 +45,24 @@ func Summarize(o *play.Outcome, mainProperty string) Result {
 	switch {
 	case o.Limit != nil:
 		return Result{Words: "reaches a limit", Fails: true, Main: main, harm: briefFlap}
+	case convergence == verdict.Holds && hasUnansweredLoop(o):
+		return Result{Words: "loops while it gets no answers, then converges", Main: main}
 	case convergence == verdict.Holds:
 		return Result{Words: "converges", Main: main}
 	case convergence == verdict.NotJudged:
 		return Result{Words: "has nothing to check", Main: main}
 	}
 	return Result{Words: "shows no failure", Main: main}
+}
+
+// hasUnansweredLoop reports whether a terminator was written again and again because no answer could reach its host.
+func hasUnansweredLoop(o *play.Outcome) bool {
+	for _, loop := range o.Report.Harm.Loops {
+		if loop.IsUnanswered {
+			return true
+		}
+	}
+	return false
 }
 
 // describeFailure returns the words for a run whose most harmful violation is v.

@@ -955,8 +955,8 @@ bugs:
         what: The router repeats a create that is answered busy after a backoff, which adds another entry to the log.
     scenario: scenarios/suspects/S56-repeated-forward.txt
     shows: reachable
-    fix: While the leader stays the same, let a follower wait up to a minute for the answer to a router's write.
-    drawback: A write that the leader has lost is repeated that much later, unless creates have a timeout of their own (S34).
+    fix: While the leader stays the same, let a follower wait for the answer to a router's write. The leader answers each write that it drops.
+    drawback: A router hears nothing while the leader is slow, and repeats its create only if that has a timeout of its own (S34).
 
   - name: S57
     title: A validation establishes a program's terminator, and the program is not told
@@ -1414,6 +1414,28 @@ bugs:
     drawback: A router confirms a takeover at once, so the program believes that it hosts before its terminator exists.
     upstream:
       - sdk-golang#884 added the deadline. ziti#4155 and ziti#4156 describe such loops in the router's own retries, but not this one.
+
+  - name: S85
+    title: A slow control channel is closed again and again, and each reconnect writes the terminators of programs
+    symptom: >-
+      A router logs `no heartbeat response from controller in time, reconnecting control channel` every few minutes, and the
+      terminators of its programs are updated as often, although nothing about them changes.
+    preconditions:
+      - A round trip between a router and one controller takes longer than the thirty seconds after which a channel counts as silent.
+      - >-
+        The router's connect timeout is long enough for such a handshake. The model has no such timeout on a slow link, so with
+        the default the router may not connect at all.
+    source:
+      - at: ziti/router/env/ctrl.go:170-193
+        what: The router reconnects after a fixed time without a reply, even if the handshake has taken longer than that.
+      - at: ziti/router/xgress_edge/hosted.go:1280-1297
+        what: Each reconnect makes it create all terminators of its programs again.
+    scenario: scenarios/suspects/S85-slow-channel.txt
+    shows: no-spin
+    fix: >-
+      Count the silence of a new connection from one round trip after its handshake. Let the controller wait twice as long for
+      the first message each time that none has come. Programs need the same for their latency probes.
+    drawback: A connection that dies just after a slow handshake is noticed that much later.
 
   # These were found by running OpenZiti's own code in virtual time. Their scenarios have the steps and the fixes.
 
