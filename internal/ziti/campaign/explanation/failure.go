@@ -211,7 +211,7 @@ func (f *Failure) symptom() string {
 	case sign != "no-spin" || v.Status != verdict.Violated:
 		return Symptom(sign)
 	case v.Problem == rewritten:
-		return updatedForEver
+		return writtenForEver
 	}
 	return recreatedForEver
 }

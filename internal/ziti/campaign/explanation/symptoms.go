@@ -45,7 +45,7 @@ var symptoms = []symptom{
 // These are the symptoms of no-spin once its verdict is known.
 const (
 	recreatedForEver = "A terminator is created and deleted over and over"
-	updatedForEver   = "A terminator is updated over and over"
+	writtenForEver   = "A terminator is written over and over"
 
 	rewritten = "rewritten" // the Problem of a verdict with the second symptom
 )
