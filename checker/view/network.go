@@ -60,6 +60,9 @@ type network struct {
 	keepAlive bool
 	// issuers maps the index of a listener with a legacy session to the position of its issuer in ctls.
 	issuers map[uint16]int
+
+	totalDelay   sim.Duration // the sum over links
+	longestDelay sim.Duration // of any link so far
 }
 
 // programProbeTime is the longest that an SDK takes to notice a silent channel: ziti-sdk-c probes it every minute, and
@@ -194,6 +197,12 @@ func (v *View) BlocksAnswers(router, program sim.NodeID) bool {
 	return true
 }
 
+// AddedRoundTrip returns how much longer the links that are slowed now can make a write and its answer take.
+func (v *View) AddedRoundTrip() sim.Duration {
+	const hops = 8 // request, forward, append, acknowledge, and back
+	return min(v.net.totalDelay, hops*v.net.longestDelay)
+}
+
 // dialDisturbedAt returns the time of the last event that may have broken a connection between two nodes. a has the
 // lower ID.
 func (x *network) dialDisturbedAt(a, b sim.NodeID) sim.Time {
@@ -205,7 +214,9 @@ func (x *network) dialDisturbedAt(a, b sim.NodeID) sim.Time {
 func (x *network) updateLink(from, to sim.NodeID, change func(l *linkState)) {
 	pair := [2]sim.NodeID{from, to}
 	l := x.links[pair]
+	x.totalDelay -= l.delay
 	change(&l)
+	x.totalDelay, x.longestDelay = x.totalDelay+l.delay, max(x.longestDelay, l.delay)
 	if l == (linkState{}) {
 		delete(x.links, pair)
 	} else {

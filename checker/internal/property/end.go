@@ -34,6 +34,8 @@ type Loop struct {
 	Writes     uint64
 	From, To   sim.Time // of the first and the last
 	LongestGap sim.Duration
+	// RoundTrip is what slow links have added to the wait for an answer. Until the first one, a host has to ask again.
+	RoundTrip sim.Duration
 	// IsUnanswered means that the scenario has let no answer reach its host, which therefore had to ask again.
 	IsUnanswered bool
 	// IsOver means that the scenario has stood still for long enough afterwards to show that it has ended.

@@ -66,6 +66,7 @@ func (x *loops) recordWrite(r *property.Run, e *property.Event) (isEndless bool)
 		l.phase, l.index = phase, 0
 	}
 	l.Writes, l.LongestGap, l.To = l.Writes+1, max(l.LongestGap, e.Stamp.At.Sub(l.To)), e.Stamp.At
+	l.RoundTrip = max(l.RoundTrip, r.View.AddedRoundTrip())
 	if l.Writes == writesToProve {
 		l.Subject = r.Subject(e.Place, e.Term.ID)
 		x.long = append(x.long, l.Loop)
@@ -74,7 +75,7 @@ func (x *loops) recordWrite(r *property.Run, e *property.Event) (isEndless bool)
 	if l.index > 0 {
 		x.long[l.index-1] = l.Loop
 	}
-	return !isUnanswered && r.HasTakenTooLong(l.From)
+	return !isUnanswered && r.HasTakenTooLong(l.From, l.RoundTrip)
 }
 
 // isLong reports whether a place has a long loop in its present phase, which its host could have ended.

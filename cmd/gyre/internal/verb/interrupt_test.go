@@ -26,11 +26,11 @@ func TestInterruptedCommandsReportTheFailuresSoFar(t *testing.T) {
 		{"run s.txt -a ziti-2.1.0 --seeds 100000 --junit j.xml", "could not reach db", nothing},
 		{"matrix s.txt -a ziti-2.1.0 --seeds 10000", "reachable", nothing},
 		{"compare s.txt -a reference,ziti-2.1.0 --seeds 10000", "gyre compare s.txt --seed ", nothing},
-		{"replay corpus --junit j.xml", "digest was 0000000000000001", func(c *oddCase) string {
+		{"replay corpus --junit j.xml", "class was other>", func(c *oddCase) string {
 			text := cmdtest.ContentOf(c.t, "../../../../corpus/ziti-1.0.0-no-spin-restart.trace")
-			before, after, _ := strings.Cut(text, "\ndigest     ")
+			text = strings.Replace(text, "\nclass      ", "\nclass      other>", 1)
 			for i := range 500 {
-				c.write(fmt.Sprintf("corpus/%d.trace", i), before+"\ndigest     0000000000000001"+after[16:])
+				c.write(fmt.Sprintf("corpus/%d.trace", i), text)
 			}
 			return ""
 		}},
