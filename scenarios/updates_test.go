@@ -125,11 +125,15 @@ func TestScenariosOfUpdatesMeetExpectations(t *testing.T) {
 			t.Fatal(err)
 		}
 		p := plantest.Parse(t, string(text))
-		_, table, _ := strings.Cut(string(text), "----\n")
-		for line := range strings.Lines(table) {
-			words := strings.Fields(line)
-			if got := statusIn(play.Summary(runUpdates(t, p, words[0]), "same-values")); got != words[1] {
-				t.Errorf("%s: %s in %s, want %s", file, got, words[0], words[1])
+		if len(p.Expect) == 0 {
+			t.Errorf("%s expects nothing", file)
+		}
+		for _, block := range p.Expect {
+			for _, want := range block.Lines {
+				got := statusIn(play.Summary(runUpdates(t, p, want.Algorithm), block.Property))
+				if got != statusIn(want.Text) {
+					t.Errorf("%s: %s is %s in %s, want %s", file, block.Property, got, want.Algorithm, want.Text)
+				}
 			}
 		}
 		if found := alarms(runUpdates(t, p, "ziti-fixed")); found != nil {
