@@ -20,6 +20,7 @@ type queries interface {
 	PlaceOfRow(id model.TermID) (i int32, ok bool)
 	Term(id model.TermID) int32
 
+	AddedRoundTrip() sim.Duration
 	BlocksAnswers(router, program sim.NodeID) bool
 	DisturbedAt(ctl sim.NodeID) sim.Time
 	Hangs(node sim.NodeID) bool
