@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"gyre/checker"
+	"gyre/internal/zitibase/attr"
 	"gyre/internal/zitibase/gossip"
 	"gyre/model"
 	"gyre/scenarios/plan"
@@ -34,6 +35,8 @@ type traceReader struct {
 	programs  map[uint16]sim.NodeID
 	inLog     map[model.TermID]slot
 	gens      map[model.TermID]uint64
+	rowValues map[model.TermID]attr.Values
+	keys      map[uint16]uint32                    // of the programs that have changed theirs, by index
 	shown     map[sim.NodeID]map[model.TermID]slot // by the gossip store of a controller
 	live      map[sim.NodeID]map[model.TermID]bool // in the registry of a router
 	serviceOf map[string]string                    // by terminator
@@ -85,6 +88,7 @@ func newTraceReader(p *plan.Plan) *traceReader {
 		inLog: map[model.TermID]slot{}, gens: map[model.TermID]uint64{}, shown: map[sim.NodeID]map[model.TermID]slot{},
 		live: map[sim.NodeID]map[model.TermID]bool{}, serviceOf: map[string]string{}, lives: map[model.TermID]int{},
 		wanted: map[slot]int{}, peers: map[sim.ConnID]sim.NodeID{}, pending: map[sentKey][]int{},
+		rowValues: map[model.TermID]attr.Values{}, keys: map[uint16]uint32{},
 	}
 }
 
@@ -138,6 +142,7 @@ func (r *traceReader) stop(node sim.NodeID) {
 	r.stale, r.up[node], r.paused[node] = true, false, false
 	r.live[node], r.shown[node] = map[model.TermID]bool{}, map[model.TermID]slot{}
 	maps.DeleteFunc(r.channels, func(l link, _ uint64) bool { return l.from == node })
+	maps.DeleteFunc(r.keys, func(index uint16, _ uint32) bool { return r.programs[index] == node })
 	for s := range r.listeners {
 		r.listeners[s] = r.listeners[s] && r.programs[s.index] != node
 	}
@@ -241,6 +246,8 @@ func (r *traceReader) note(node sim.NodeID, m *model.Msg) {
 		if m.Service != 0 {
 			r.serviceOf[r.term(m.Term)] = r.names.Services[m.Service]
 		}
+	case model.NoteValues:
+		r.keys[m.N] = attr.Of(m.Body).Key
 	case model.NoteChannel:
 		if l := (link{node, m.Peer}); isOn {
 			r.channels[l] = m.Aux
@@ -291,8 +298,15 @@ func (r *traceReader) apply(e *model.Entry, code model.Code) {
 	}
 	switch h := (hosted{e.Router, e.Service}); e.Verb {
 	case model.CreateTerm:
+		if _, exists := r.inLog[e.Term]; code == model.OK && (!exists || e.Origin != model.ByAudit) {
+			r.rowValues[e.Term] = e.Update.To
+		}
 		if code == model.OK {
 			r.inLog[e.Term], r.gens[e.Term] = slot{e.Router, e.Service, e.N}, e.Gen
+		}
+	case model.UpdateTerm:
+		if code == model.OK {
+			r.rowValues[e.Term] = r.rowValues[e.Term].With(e.Update)
 		}
 	case model.DeleteTerm:
 		delete(r.inLog, e.Term)
@@ -366,6 +380,9 @@ func (r *traceReader) endInstant() {
 	for id, s := range r.rows {
 		program := r.programs[s.index]
 		if !r.live[s.router][id] || program != 0 && (!r.up[program] || !r.passes(program, s.router)) {
+			continue
+		}
+		if r.rowValues[id].Key != r.keys[s.index] { // Clients encrypt for a key that the program no longer has.
 			continue
 		}
 		for _, ctl := range m.serving {

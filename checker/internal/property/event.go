@@ -31,7 +31,7 @@ const (
 	RowDeleting                          // the row is about to be deleted [term, place, entry]
 	RowDeleted                           // [term, place, entry]
 	RowUpdated                           // its values were written, perhaps unchanged [term, place, entry]
-	RowRepeated                          // a create or a delete has succeeded again, and changed nothing [term, place, entry]
+	RowRepeated                          // a create or a delete has succeeded, and changed nothing [term, place, entry]
 	ValuesWanted                         // a host has set values of its terminator [msg]
 	PlaceWentWrong                       // a place went from right to wrong, but not through a policy [term, place, how]
 	EntryNoted                           // a router changed its registry [msg]

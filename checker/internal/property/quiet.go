@@ -52,9 +52,9 @@ func (r *Run) placePast(place int32, extra sim.Duration) bool {
 }
 
 // HasTakenTooLong reports whether work that began at a time has taken longer than converging does without faults.
-// Unlike PastDeadline, no fault that is in force postpones that, beyond the time that an answer is under way.
-func (r *Run) HasTakenTooLong(began sim.Time, roundTrip sim.Duration) bool {
-	return r.PastReaction(began, roundTrip+bound.OneByOne(&r.Config.Params, r.View.NumPlaces()))
+// Unlike PastDeadline, no fault that is in force postpones that.
+func (r *Run) HasTakenTooLong(began sim.Time) bool {
+	return r.PastReaction(began, bound.OneByOne(&r.Config.Params, r.View.NumPlaces()))
 }
 
 // GetsNoAnswer reports whether the scenario lets no answer reach the host of a place.

@@ -75,7 +75,7 @@ func (x *loops) recordWrite(r *property.Run, e *property.Event) (isEndless bool)
 	if l.index > 0 {
 		x.long[l.index-1] = l.Loop
 	}
-	return !isUnanswered && r.HasTakenTooLong(l.From, l.RoundTrip)
+	return !isUnanswered && r.HasTakenTooLong(l.From)
 }
 
 // isLong reports whether a place has a long loop in its present phase, which its host could have ended.

@@ -37,10 +37,14 @@ type rewriteSeries struct {
 	phase       uint64 // the event that began the quiet phase of the late ones
 	late        uint64 // those after the deadline that no change explains
 	first, last sim.Stamp
-	isDelete    bool // the last of those has deleted a row that was gone
+	isDelete    bool         // the last of those has deleted a row that was gone
+	roundTrip   sim.Duration // what slow links have added at the first late write
 }
 
-func (s *rewriteSeries) isProven() bool { return s.late >= writesToProve }
+// isProven reports whether the late writes have gone on for longer than a host may ask again while it awaits an answer.
+func (s *rewriteSeries) isProven() bool {
+	return s.late >= writesToProve && s.last.At.Sub(s.first.At) >= 2*s.roundTrip
+}
 
 func (x *rewrites) recordChange(note *model.Msg) {
 	if x.changes == nil {
@@ -70,6 +74,7 @@ func (x *rewrites) recordWrite(r *property.Run, e *property.Event, isEndless boo
 	switch phase := r.PhaseOf(e.Place).Event; {
 	case s.late == 0 || s.phase != phase && !s.isProven():
 		s.phase, s.late, s.first, s.last = phase, 1, e.Stamp, e.Stamp
+		s.roundTrip = r.View.AddedRoundTrip()
 	case s.phase == phase:
 		s.late, s.last, s.isDelete = s.late+1, e.Stamp, !e.Term.Row
 	}

@@ -1,10 +1,10 @@
 package drift
 
 import (
+	"context"
 	"slices"
 
 	"gyre/checker/verdict"
-	"gyre/internal/ziti/campaign/excuse"
 	"gyre/internal/ziti/campaign/judge"
 	"gyre/scenarios/plan"
 	"gyre/scenarios/play"
@@ -29,10 +29,8 @@ func Expected(o *play.Outcome, run func(sim.Seed) (*play.Outcome, error)) (
 		}
 	}
 	if slices.ContainsFunc(mismatches, isLost) {
-		for _, experiment := range excuse.Test(o, play.Options{}, play.Run) {
-			if experiment.Outcome == excuse.Refuted {
-				take(experiment.Without)
-			}
+		for _, other := range judge.About(context.Background(), judge.Case{}, o).Refutations() {
+			take(other)
 		}
 	}
 	var events uint64

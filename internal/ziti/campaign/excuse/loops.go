@@ -21,7 +21,7 @@ func (x *experiments) testLoops() (results []*Result) {
 	isTested := map[string]bool{}
 	for _, loop := range o.Report.Harm.Loops {
 		// The deadline for converging has to pass, and then the loop has to repeat several times, even if it backs off.
-		more := 2*o.Report.Bound.Length + loop.RoundTrip + 16*loop.LongestGap
+		more := 2*o.Report.Bound.Length + 2*loop.RoundTrip + 16*loop.LongestGap
 		still, lastSteps := standingStill(x.whole, loop.To, more)
 		if loop.IsOver || loop.IsUnanswered || isTested[lastSteps] {
 			continue

@@ -146,6 +146,17 @@ func (e *Evidence) lengthened() (*Evidence, error) {
 	return e.further(c)
 }
 
+// Refutations returns the runs of the experiments that have refuted an excuse, and so show a violation that the first
+// run lacks.
+func (e *Evidence) Refutations() (runs []*play.Outcome) {
+	for _, experiment := range e.experiments() {
+		if experiment.Outcome == excuse.Refuted {
+			runs = append(runs, experiment.Without)
+		}
+	}
+	return runs
+}
+
 // testExcuses makes the experiments about each harm that the checks have excused. A given order of events fits no other
 // scenario.
 func (e *Evidence) testExcuses() []*excuse.Result {
