@@ -1,7 +1,6 @@
 package attribution
 
 import (
-	"cmp"
 	"slices"
 	"strings"
 
@@ -130,9 +129,12 @@ func CanBreak(bug, property string) bool {
 	})
 }
 
-// broaderFix returns the fix that avoids the situation in which that of s would act, or else that of s.
-func (s suspect) broaderFix() model.Switches {
-	return model.SwitchesOf(cmp.Or(map[model.Suspect]model.Suspect{12: 3, 19: 54, 33: 54, 57: 4, 79: 4}[s.id], s.id))
+// broaderFixes returns the fixes that can act in the place of that of s.
+func (s suspect) broaderFixes() (fixes []model.Switches) {
+	for _, broader := range map[model.Suspect][]model.Suspect{12: {3}, 19: {54}, 33: {54}, 57: {4, 84}, 79: {4}}[s.id] {
+		fixes = append(fixes, model.SwitchesOf(broader))
+	}
+	return fixes
 }
 
 // followUps returns the fixes of the bugs that OpenZiti's fix of s has brought. They act only together with that.

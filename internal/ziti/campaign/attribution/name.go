@@ -24,8 +24,8 @@ var ForLabel = Proof{Effort: trial.Once}
 type cause struct {
 	name string
 	removal
-	broader   model.Switches // the fix that can keep its own from acting
-	followUps model.Switches // the fixes without which its own would only trade it for another bug
+	broader   []model.Switches // the fixes that can act in the place of its own
+	followUps model.Switches   // the fixes without which its own would only trade it for another bug
 }
 
 // causes returns those of the causes in all that can explain a violation, the preferred name first.
@@ -36,7 +36,7 @@ func (e *experiment) causes(property string, all removal) (list []cause) {
 	for _, s := range suspectsFor(e.failed.Plan, property) {
 		if all.switches.Has(s.id) {
 			own := removal{switches: model.SwitchesOf(s.id)}
-			list = append(list, cause{s.id.String(), own, s.broaderFix(), s.followUps().Intersect(all.switches)})
+			list = append(list, cause{s.id.String(), own, s.broaderFixes(), s.followUps().Intersect(all.switches)})
 		}
 	}
 	for _, row := range model.ClientCatalogue() {
@@ -87,12 +87,16 @@ func (e *experiment) minimize(property string, all removal) []cause {
 		o := e.trial(property, r, 0, 0)
 		return o != nil && s.OfKind(model.SuspectFix).Minus(o.Acted).Empty()
 	}
+	suffices := func(c cause) bool {
+		whole := c.plus(removal{switches: c.followUps})
+		return e.holds(property, whole, e.proof.Effort) && hasActed(c.switches, whole)
+	}
 	// Nearly always one cause suffices, and its fix has acted beside all others, or a broader one has in its place. A
 	// user's registry need not work with all fixes.
 	for _, c := range causes {
-		isLikely := hasActed(c.switches, all) || hasActed(c.broader, all) || e.budget.Registry != nil
-		whole := c.plus(removal{switches: c.followUps})
-		if isLikely && e.holds(property, whole, e.proof.Effort) && hasActed(c.switches, whole) {
+		isLikely := hasActed(c.switches, all) || e.budget.Registry != nil ||
+			slices.ContainsFunc(c.broader, func(s model.Switches) bool { return hasActed(s, all) })
+		if isLikely && suffices(c) {
 			return []cause{c}
 		}
 	}
@@ -113,7 +117,7 @@ func (e *experiment) minimize(property string, all removal) []cause {
 			i--
 		}
 		if i < 0 {
-			return slices.DeleteFunc(needed, func(c cause) bool { return !hasActed(c.switches, removed) })
+			break
 		}
 		if fewer := removed.minus(causes[i].removal); e.holds(property, fewer, trial.Once) {
 			removed = fewer
@@ -122,4 +126,11 @@ func (e *experiment) minimize(property string, all removal) []cause {
 		}
 		causes = slices.Delete(causes, i, i+1)
 	}
+	needed = slices.DeleteFunc(needed, func(c cause) bool { return !hasActed(c.switches, removed) })
+	for _, c := range e.causes(property, all) { // A narrow fix is preferred to one that has acted in its place.
+		if len(needed) == 1 && slices.Contains(c.broader, needed[0].switches) && suffices(c) {
+			return []cause{c}
+		}
+	}
+	return needed
 }

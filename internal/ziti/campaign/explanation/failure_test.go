@@ -22,7 +22,7 @@ func TestEveryPropertyHasASymptom(t *testing.T) {
 }
 
 func TestTitleOfASpinSaysWhatRepeats(t *testing.T) {
-	for problem, want := range map[string]string{"": "is created and deleted over", "rewritten": "is updated over"} {
+	for problem, want := range map[string]string{"": "is created and deleted over", "rewritten": "is written over"} {
 		v := verdict.Verdict{Property: "no-spin", Status: verdict.Violated, Problem: problem}
 		f := &Failure{Sign: "no-spin", Outcome: &play.Outcome{Report: checker.Report{Verdicts: []verdict.Verdict{v}}}}
 		if got := (Cause{f}).Title(); !strings.Contains(got, want) {
