@@ -49,7 +49,7 @@ var suspects = []suspect{
 	{55, missing + " stays-converged linearizable no-spin", "one program's lost permission ends the binds of others"},
 	{81, "stays-converged no-spin " + leftOver, "a follower refuses a repeated create whose row it has yet to apply"},
 	{57, "no-spin", "a validation establishes a program's terminator, and the router does not tell the program"},
-	{56, delayed, "a router repeats a forwarded create at once, although the leader still has it"},
+	{56, delayed + " no-spin", "a router repeats a forwarded create at once, although the leader still has it"},
 	{48, missing + " no-stuck", "a program keeps a session that only a removed controller knew (withdrawn)"},
 	{64, storm + " " + leftOver, "a refused delete of a program's terminator is sent again at once"},
 	{11, storm + " " + leftOver, "a refused delete is sent again at once"},
