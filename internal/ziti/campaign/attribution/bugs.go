@@ -49,6 +49,7 @@ var suspects = []suspect{
 	{55, missing + " stays-converged linearizable no-spin", "one program's lost permission ends the binds of others"},
 	{81, "stays-converged no-spin " + leftOver, "a follower refuses a repeated create whose row it has yet to apply"},
 	{57, "no-spin", "a validation establishes a program's terminator, and the router does not tell the program"},
+	{45, "no-spin", "late copies of a forwarded create bring a deleted terminator back"},
 	{56, delayed + " no-spin", "a router repeats a forwarded create at once, although the leader still has it"},
 	{48, missing + " no-stuck", "a program keeps a session that only a removed controller knew (withdrawn)"},
 	{64, storm + " " + leftOver, "a refused delete of a program's terminator is sent again at once"},
@@ -78,7 +79,6 @@ var suspects = []suspect{
 	{30, delayed, "a delete that found no controller keeps waiting after one is back"},
 	{40, missing + " no-storm", "a program cannot host, because a controller offers it only routers connected to itself"},
 	{44, missing, "a program that has lost its permission to host does not host again when that is restored"},
-	{45, "no-spin", "late copies of a forwarded create bring a deleted terminator back"},
 	{46, "no-storm " + delayed, "a router ignores the leader, because a restarted follower's list of members seems newer"},
 	{41, "no-storm", "a program repeats a refused bind at once"},
 	{47, missing, "a program keeps asking a controller that has left the cluster"},
@@ -131,7 +131,8 @@ func CanBreak(bug, property string) bool {
 
 // broaderFixes returns the fixes that can act in the place of that of s.
 func (s suspect) broaderFixes() (fixes []model.Switches) {
-	for _, broader := range map[model.Suspect][]model.Suspect{12: {3}, 19: {54}, 33: {54}, 57: {4, 84}, 79: {4}}[s.id] {
+	byNarrow := map[model.Suspect][]model.Suspect{12: {3}, 19: {54}, 33: {54}, 45: {56, 37}, 57: {4, 84}, 79: {4}}
+	for _, broader := range byNarrow[s.id] {
 		fixes = append(fixes, model.SwitchesOf(broader))
 	}
 	return fixes

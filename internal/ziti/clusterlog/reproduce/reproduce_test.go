@@ -99,12 +99,16 @@ seed 3
 link controllers<->routers latency=40ms
 link ctl2<->routers latency=5ms
 1s       elect ctl2
+9s       delete mail on rtr2
 40s      touch mail
-1m       delete mail on rtr2
 1m20s    crash ctl3 for=10s
 2m30s    break rtr1<->ctl3
 settle 15m
 `)
+	p = plantest.FindSeed(t, p, func(p *plan.Plan) bool { // The spin that is reported has to follow the last step.
+		o := plantest.Play(t, p, "ziti-1.0.0", play.Options{NoDigest: true, Lean: true, Hush: true})
+		return o.Breaks("no-spin") && o.Report.Verdict("no-spin").At > p.Steps[len(p.Steps)-1].At
+	})
 	r := reproduced(t, exported(t, p, "ziti-1.0.0"))
 	if !r.Violated() {
 		t.Error("does not oscillate")
