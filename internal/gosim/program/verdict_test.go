@@ -14,7 +14,8 @@ import (
 
 // A search does not blame a program for a mistake in the scenario, and reports what it could not check.
 func TestSearchDistinguishesScenarioMistakesFromBugs(t *testing.T) {
-	const two, client = "host n1,n2 runs ./toy says {host}-done\nexpect ", "expect linearizable\nclient c runs ./toy says "
+	const two = "host n1,n2 runs ./toy says {host}-done\nexpect "
+	const client = "host n1 runs ./toy says done\nexpect linearizable\nclient c runs ./toy says "
 	for _, c := range [][2]string{
 		{two + "some n1,n2 says n2-done", "holds []"},
 		{two + "some n1 says n2-done", "none of these hosts printed a matching line"},
