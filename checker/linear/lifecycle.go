@@ -21,12 +21,15 @@ import (
 // lifeCycles checks the creates and deletes that the controllers apply.
 type lifeCycles struct {
 	places        map[ledger.Place]*terminator
+	lastDeleted   map[model.TermID]*terminator
 	expiry        sim.Duration // after which a cause that has arrived can have no further effect
 	writes        uint64       // creates and deletes that were checked
 	violations    violation
 	focus         sim.Time
 	config        *model.Config
 	illegalWrites string // what they are called: "delete" unless one is an update
+
+	addedRoundTrip func() sim.Duration // nil if that is not known
 
 	explained   []explanation // in the order of their first deletes
 	explainedAt map[Mark]int  // indexes explained
@@ -80,6 +83,7 @@ func (j *Judge) checkLifeCycle(e *model.Entry, row *ledger.Row, act action) {
 		o.Call = j.tickForCause()
 		o.Return = o.Call
 		j.checkDelete(x, s, &o)
+		l.rememberDelete(x, row.Term)
 	} else {
 		o.Return = j.tick()
 		o.since = j.attempts.created(row.Router, attempt{row.Term, row.Gen}, moment{o.Return, j.at})

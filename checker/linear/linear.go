@@ -119,7 +119,8 @@ func New(cfg *model.Config) *Judge {
 	j.keys.init()
 	j.initNodes(cfg)
 	j.lifeCycles = lifeCycles{
-		places: map[ledger.Place]*terminator{}, explainedAt: map[Mark]int{}, expiry: bound.Notice(&cfg.Params),
+		places: map[ledger.Place]*terminator{}, lastDeleted: map[model.TermID]*terminator{}, explainedAt: map[Mark]int{},
+		expiry: bound.Notice(&cfg.Params),
 		config: cfg, illegalWrites: "delete",
 	}
 	j.causes, j.attempts = newCauses(cfg, len(j.role)), newAttempts(len(j.role))
@@ -423,6 +424,10 @@ func (j *Judge) applyEntry(e *model.Entry, code model.Code, facts []ledger.Fact)
 			j.checkLifeCycle(e, &f.Row, actRemove)
 		case ledger.Renewed, ledger.Updated:
 			j.checkRewrite(e, &f.Row)
+		case ledger.Nothing:
+			if e.Verb != model.CreateTerm && e.Verb != model.UpdateTerm && code == model.OK {
+				j.checkRepeatedDelete(e, f.Row.Term)
+			}
 		case ledger.Ruled:
 			j.hosting.applyPolicy(j, f)
 			j.causes.ruleChanged(f)

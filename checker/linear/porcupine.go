@@ -183,7 +183,7 @@ func (o *Op) describe(names *model.Names) string {
 	case o.term != 0 && o.Act == actCreate:
 		return "create " + names.Name(model.ClassTerm, uint64(o.term))
 	case o.Act == actRewrite:
-		return "update " + names.Name(model.ClassTerm, uint64(o.term)) + " again"
+		return "write " + names.Name(model.ClassTerm, uint64(o.term)) + " again"
 	case o.term != 0:
 		return "delete " + names.Name(model.ClassTerm, uint64(o.term))
 	}

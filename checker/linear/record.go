@@ -83,7 +83,7 @@ const (
 	actUp      // a write allows one terminator more
 	actDown    // or one less
 	Lookup     // its answer is Count
-	actRewrite // in a life cycle, a write of a row that exists, long after the last cause
+	actRewrite // in a life cycle, a write that neither creates nor deletes a row, long after the last cause
 	actCause   // a change or a fault, which explains some deletes in a life cycle
 	expiry     // in a life cycle, the time at which the causes so far are too old to explain anything new
 )

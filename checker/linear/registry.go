@@ -104,6 +104,8 @@ func (j *Judge) openOperation(r *client, e *sim.Effect[model.Msg], v verb, id mo
 	if v == create {
 		term.service, term.n = e.Msg.Service, e.Msg.N
 		j.attempts.requested[attempt{id, gen}] = j.seq + 1 // the call below
+	} else {
+		j.lifeCycles.askedToRemove(id)
 	}
 
 	slot := k.allocateOperation()

@@ -8,8 +8,9 @@ import (
 	"gyre/sim"
 )
 
-// This file adds the writes of a row that exists to its life cycle. Only those are operations that its router has asked
-// for since the last such write, and that come when such writes have gone on for longer than converging takes.
+// This file adds to a life cycle the writes of a row that exists, and the deletes of one that is gone. Only those are
+// operations that its router has asked for since the last such write, and that come when such writes have gone on for
+// longer than converging takes.
 
 // rewritesPerCause is how many of those one cause explains.
 const rewritesPerCause = 3
@@ -17,10 +18,16 @@ const rewritesPerCause = 3
 // rewrites is the state of those operations in one life cycle.
 type rewrites struct {
 	isAsked bool
+	deleted model.TermID            // the row that was deleted last
 	latest  [rewritesPerCause]int64 // their times, the oldest first
 
-	disturbed, due sim.Time // when the last cause came, and when the writes for it should have ended
+	disturbed  sim.Time // when the last cause came
+	began, due sim.Time // the first write since then, and when the writes should have ended; 0 until that is needed
+	counted    sim.Time // the last write that has been an operation
 }
+
+// WatchRoundTrip gives the judge a function that returns what slow links add to the time for an answer.
+func (j *Judge) WatchRoundTrip(added func() sim.Duration) { j.lifeCycles.addedRoundTrip = added }
 
 // askedToWrite handles a router's request to create or update a row.
 func (j *Judge) askedToWrite(router sim.NodeID, m *model.Msg) {
@@ -29,7 +36,27 @@ func (j *Judge) askedToWrite(router sim.NodeID, m *model.Msg) {
 	}
 }
 
-// checkRewrite checks that the log entry e, which is being applied, may write a row that exists.
+// askedToRemove handles a router's request to remove a row.
+func (l *lifeCycles) askedToRemove(id model.TermID) {
+	if x := l.lastDeleted[id]; x != nil {
+		x.rewrites.isAsked = true
+	}
+}
+
+// rememberDelete notes that id is the row of x that was deleted last.
+func (l *lifeCycles) rememberDelete(x *terminator, id model.TermID) {
+	delete(l.lastDeleted, x.rewrites.deleted)
+	l.lastDeleted[id], x.rewrites.deleted = x, id
+}
+
+// checkRepeatedDelete checks that the log entry e, which is being applied, may delete a row that is gone.
+func (j *Judge) checkRepeatedDelete(e *model.Entry, id model.TermID) {
+	if x := j.lifeCycles.lastDeleted[id]; x != nil {
+		j.checkRewrite(e, &ledger.Row{Place: x.place, Term: id})
+	}
+}
+
+// checkRewrite checks that the log entry e, which is being applied, may write a row without creating or deleting it.
 func (j *Judge) checkRewrite(e *model.Entry, row *ledger.Row) {
 	l := &j.lifeCycles
 	x := l.places[row.Place]
@@ -39,15 +66,20 @@ func (j *Judge) checkRewrite(e *model.Entry, row *ledger.Row) {
 	r, s := &x.rewrites, scope.OfPlace(row.Place, &j.causes.listeners)
 	r.isAsked = false
 	disturbed := j.causes.lastDisturbed(s)
-	if j.at.Sub(disturbed) <= l.expiry || j.timeouts.getsNoAnswer(s) {
+	if r.began == 0 || r.disturbed != disturbed || j.timeouts.getsNoAnswer(s) {
+		r.disturbed, r.began, r.due = disturbed, j.at, 0
+	}
+	if j.at.Sub(r.began) <= l.expiry {
 		return
 	}
-	if r.due == 0 || r.disturbed != disturbed {
-		r.disturbed, r.due = disturbed, j.at.Add(bound.Converge(l.config, j.at, len(l.places)).Length)
+	if r.due == 0 {
+		r.due = r.began.Add(bound.Converge(l.config, r.began, len(l.places)).Length)
 	}
-	if j.at <= r.due {
+	// A host may ask again while the answer is on its way, so the writes of half a round trip count as one.
+	if j.at <= r.due || l.addedRoundTrip != nil && j.at.Sub(r.counted) < l.addedRoundTrip()/2 {
 		return
 	}
+	r.counted = j.at
 	j.updateCauses(x, s)
 	now := j.tickForCause()
 	o := Op{Client: e.Source, Act: actRewrite, Known: true, Call: now, Return: now, CallAt: j.at, term: row.Term}
@@ -60,7 +92,7 @@ func (j *Judge) checkRewrite(e *model.Entry, row *ledger.Row) {
 	if !isLegal {
 		l.illegalWrites = "write"
 		j.addIllegalWrite(x, o.term, func() string {
-			return j.serviceName(s.Service) + " on " + j.nodeName(s.Router) + " was still being updated at " +
+			return j.serviceName(s.Service) + " on " + j.nodeName(s.Router) + " was still being written at " +
 				formatTime(j.at) + ", although the last change or fault had come at " + formatTime(disturbed)
 		})
 	}

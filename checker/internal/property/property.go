@@ -66,6 +66,7 @@ func NewRun(cfg *model.Config, v *view.View, m *cause.Memory) *Run {
 	}
 	r.Members.Init(cfg)
 	r.Linear.WatchFaultsOf(v.HasFaultFor, v.BlocksAnswers)
+	r.Linear.WatchRoundTrip(v.AddedRoundTrip)
 	r.Linear.WatchReach(v.Reached)
 	r.Linear.WatchLastingFaults(v.IsInForce, r.Causes.UndidItself)
 	v.ReachedLate = r.Linear.ReachedLate
