@@ -125,6 +125,14 @@ func registryHistory(rng *rand.Rand) *tape {
 		switch {
 		case rng.IntN(8) == 0:
 			t.update(a.ctl, id, position&1 == 1)
+		case !a.busy && rng.IntN(5) == 0: // An update succeeds, perhaps in a stale copy.
+			if view := position - min(uint64(stale*rng.IntN(3)), position); view&1 == 1 {
+				req := t.send(a.node, a.conn, model.Msg{Kind: model.UpdateRequest, Term: id, Service: web, Router: a.node})
+				op := Op{Client: a.node, Act: actUpdate, Known: true, Present: true, Code: model.OK, Call: t.now}
+				t.reply(a.node, a.ctl, a.conn, model.Msg{Kind: model.UpdateReply, Req: req, Term: id, Code: model.OK})
+				op.Return = t.now
+				history.Ops = append(history.Ops, op)
+			}
 		case !a.busy:
 			a.op = Op{Client: a.node, Act: actCreate, Known: true, Code: model.OK}
 			kind := model.CreateRequest

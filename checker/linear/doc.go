@@ -11,8 +11,8 @@
 // between request and reply, and "removed" or "not found" that it did not. If a controller already has the row, it may
 // answer a create without writing anything. That answer is right only if the row still exists according to the log.
 // The typical violation is a success from a stale copy: another controller has deleted the row and told the router,
-// but the controller that answers has not applied the delete yet. The answer to an update of a row is not an operation
-// here, so an answer that is stale only in comparison with it passes.
+// but the controller that answers has not applied the delete yet. An update that succeeds promises that the row has
+// existed too, so a later answer must not be older than that.
 //
 // # How the registry is judged
 //
@@ -76,8 +76,8 @@
 //
 // A cause takes effect once, at any moment while it lasts, and permits the delete of the rows that exist or are being
 // created at that moment. So ordinary recovery, which replaces a row once, is legal. A delete that no cause permits is
-// illegal: the terminator oscillates. So it does if its router keeps asking for writes of a row that exists, for longer
-// than converging takes. A cause permits three of those.
+// illegal: the terminator oscillates. So it does if its router keeps asking for writes of a row that exists, or for
+// deletes of one that is gone, for longer than converging takes. A cause permits three of those.
 //
 // The property no-spin proves a spin in another way, by following each delete back to a create. Apart from the rule for
 // lasting faults, the two share only the table of what an event can reach. A spin that is slower than the causes is

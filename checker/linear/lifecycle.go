@@ -21,6 +21,7 @@ import (
 // lifeCycles checks the creates and deletes that the controllers apply.
 type lifeCycles struct {
 	places        map[ledger.Place]*terminator
+	entries       map[model.TermID]ledger.Place // in the registries of routers
 	lastDeleted   map[model.TermID]*terminator
 	expiry        sim.Duration // after which a cause that has arrived can have no further effect
 	writes        uint64       // creates and deletes that were checked
@@ -64,14 +65,18 @@ type terminator struct {
 // The others give porcupine a choice, and a limit bounds its search if a router is hours behind.
 const spareEdits = 4
 
+// at returns the life cycle of a place, which it adds if need be.
+func (l *lifeCycles) at(place ledger.Place) *terminator {
+	if l.places[place] == nil {
+		l.places[place] = &terminator{place: place}
+	}
+	return l.places[place]
+}
+
 // checkLifeCycle checks that the log entry e, which is being applied, may create or remove (act) a row.
 func (j *Judge) checkLifeCycle(e *model.Entry, row *ledger.Row, act action) {
 	l := &j.lifeCycles
-	x := l.places[row.Place]
-	if x == nil {
-		x = &terminator{place: row.Place}
-		l.places[row.Place] = x
-	}
+	x := l.at(row.Place)
 	s := scope.OfPlace(row.Place, &j.causes.listeners)
 	if e.Origin == model.ByOperator {
 		j.addCause(s, Mark{Name: "the operator's write for", Node: row.Router})

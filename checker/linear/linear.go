@@ -120,7 +120,7 @@ func New(cfg *model.Config) *Judge {
 	j.initNodes(cfg)
 	j.lifeCycles = lifeCycles{
 		places: map[ledger.Place]*terminator{}, lastDeleted: map[model.TermID]*terminator{}, explainedAt: map[Mark]int{},
-		expiry: bound.Notice(&cfg.Params),
+		entries: map[model.TermID]ledger.Place{}, expiry: bound.Notice(&cfg.Params),
 		config: cfg, illegalWrites: "delete",
 	}
 	j.causes, j.attempts = newCauses(cfg, len(j.role)), newAttempts(len(j.role))
@@ -188,6 +188,8 @@ func (j *Judge) Input(s sim.Stamp, in *sim.Input[model.Msg]) {
 	case sim.Deliver:
 		if carriesReplicatedState(in.Msg.Kind) && j.hasRole(s.Node, router) {
 			j.handleAnswer(s, in)
+		} else if in.Msg.Kind == model.UpdateReply && j.hasRole(s.Node, router) {
+			j.handleReply(&j.routers[j.routerIndex[s.Node]], &answer{by: in.From, at: s.At, index: noIndex, m: &in.Msg})
 		} else {
 			j.bindMessageArrived(s.Node, in)
 		}
@@ -278,7 +280,7 @@ func (j *Judge) Effect(s sim.Stamp, e *sim.Effect[model.Msg]) {
 // for, and the log index that the controller had applied when it answered.
 func (j *Judge) trackSend(s sim.Stamp, e *sim.Effect[model.Msg]) {
 	m := &e.Msg
-	writesTerminator := m.Kind == model.CreateRequest || m.Kind == model.RemoveRequest
+	writesTerminator := m.Kind == model.CreateRequest || m.Kind == model.RemoveRequest || m.Kind == model.UpdateRequest
 	// A router learns its policies (which services it may host) by subscribing to them or by polling for a list.
 	asksForPolicies := m.Kind == model.Subscribe || m.Kind == model.ListServices
 	if m.Kind == model.CreateRequest || m.Kind == model.UpdateRequest {
@@ -312,6 +314,7 @@ func (j *Judge) trackNote(s sim.Stamp, m *model.Msg) {
 		}
 	case model.NoteState:
 		j.entryChanged(s.Node, m)
+		j.lifeCycles.entryChanged(s.Node, m)
 		j.programFellSilent(s.Node, m)
 	case model.NoteChannel:
 		j.attempts.router(s.Node).reconnected = j.at

@@ -214,6 +214,8 @@ func (r *Recorder) addRouterOp(j *Judge, node sim.NodeID, o *operation, known bo
 	}
 	if o.verb == remove {
 		op.Act = actRemove
+	} else if o.verb == update {
+		op.Act, op.Present = actUpdate, true
 	}
 	if !known {
 		op.Return = math.MaxInt64
@@ -242,8 +244,8 @@ func (r *Recorder) addInternalWrite(j *Judge, term *key, e *model.Entry, v verb)
 // addUpdate records a log entry that updates a terminator. It is called when it is first applied, and its result says
 // whether the row exists then.
 //
-// The answers to updates are not followed, so an update must not oblige a later read to see the row's last change. It
-// therefore never returns, unless another operation that has seen that change has returned already.
+// Only its answer, which is an operation of its own, obliges a later read to see the row's last change. So this one
+// never returns, unless another operation that has seen that change has returned already.
 func (r *Recorder) addUpdate(j *Judge, e *model.Entry, code model.Code) {
 	h := r.term(e.Term)
 	if h == nil {

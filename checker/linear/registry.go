@@ -14,14 +14,15 @@ type verb uint8
 const (
 	create verb = iota + 1
 	remove
+	update // It changes no position, and succeeds only if the row exists.
 )
 
 // want returns the parity of the positions at which the operation may report success.
 func (v verb) want() uint32 {
-	if v == create {
-		return 1
+	if v == remove {
+		return 0
 	}
-	return 0
+	return 1
 }
 
 // witness tracks the positions of one id. Position 0 is before the first create; at odd positions the row exists, at
@@ -78,6 +79,10 @@ func (j *Judge) handleRequest(r *client, e *sim.Effect[model.Msg]) {
 		j.openOperation(r, e, create, m.Term, m.Index)
 		return
 	}
+	if m.Kind == model.UpdateRequest {
+		j.openOperation(r, e, update, m.Term, 0)
+		return
+	}
 	if list, ok := m.Body.(*model.TermList); ok {
 		for i, id := range list.Terms {
 			gen := uint64(0)
@@ -91,7 +96,7 @@ func (j *Judge) handleRequest(r *client, e *sim.Effect[model.Msg]) {
 	j.openOperation(r, e, remove, m.Term, 0)
 }
 
-// openOperation records that router r has sent, in effect e, a request to create or remove (v) the terminator id. gen
+// openOperation records that router r has sent, in effect e, a request (v) about the terminator id. gen
 // is the version of the router's decision about that id. The operation keeps what was known of the id at this moment,
 // against which its answer is checked later.
 func (j *Judge) openOperation(r *client, e *sim.Effect[model.Msg], v verb, id model.TermID, gen uint64) {
@@ -104,7 +109,7 @@ func (j *Judge) openOperation(r *client, e *sim.Effect[model.Msg], v verb, id mo
 	if v == create {
 		term.service, term.n = e.Msg.Service, e.Msg.N
 		j.attempts.requested[attempt{id, gen}] = j.seq + 1 // the call below
-	} else {
+	} else if v == remove {
 		j.lifeCycles.askedToRemove(id)
 	}
 
@@ -163,6 +168,9 @@ func (j *Judge) closeAsUnknown(r *client, n int) {
 
 // countUnknown counts an operation without a known outcome.
 func (j *Judge) countUnknown(node sim.NodeID, o *operation) {
+	if o.verb == update { // It says nothing about whether the row exists.
+		return
+	}
 	j.outcomes.lost++
 	if o.written != 0 {
 		j.outcomes.tookEffect++
@@ -178,6 +186,8 @@ func (j *Judge) handleReply(r *client, reply *answer) {
 	v := create
 	if reply.m.Kind == model.RemoveReply {
 		v = remove
+	} else if reply.m.Kind == model.UpdateReply {
+		v = update
 	}
 	definite := reply.m.Code == model.OK || v == remove && reply.m.Code == model.NotFound
 	// Closing an operation removes it from r.open, so n advances only past those that stay.
@@ -214,7 +224,9 @@ func (j *Judge) checkDefiniteAnswer(r *client, op *operation, reply *answer) {
 		const outcomeKnown = true
 		j.record.addRouterOp(j, r.node, op, outcomeKnown, reply.m.Code)
 	}
-	j.checkRowRead(r, op, term, reply)
+	if op.verb != update {
+		j.checkRowRead(r, op, term, reply)
+	}
 }
 
 // describeNonlinearizable says why an answer is not linearizable: what the controller claimed, what the log says,

@@ -38,8 +38,25 @@ func (j *Judge) askedToWrite(router sim.NodeID, m *model.Msg) {
 
 // askedToRemove handles a router's request to remove a row.
 func (l *lifeCycles) askedToRemove(id model.TermID) {
-	if x := l.lastDeleted[id]; x != nil {
+	if x := l.withoutRow(id); x != nil {
 		x.rewrites.isAsked = true
+	}
+}
+
+// withoutRow returns the life cycle of an id that a router still has, or whose row was the last to be deleted, or nil.
+func (l *lifeCycles) withoutRow(id model.TermID) *terminator {
+	if place, ok := l.entries[id]; ok {
+		return l.at(place)
+	}
+	return l.lastDeleted[id]
+}
+
+// entryChanged handles a router's note about a terminator in its registry.
+func (l *lifeCycles) entryChanged(router sim.NodeID, note *model.Msg) {
+	if note.State == model.Absent {
+		delete(l.entries, note.Term)
+	} else if note.Service != 0 {
+		l.entries[note.Term] = ledger.Place{Router: router, Service: note.Service, Index: note.N}
 	}
 }
 
@@ -51,7 +68,7 @@ func (l *lifeCycles) rememberDelete(x *terminator, id model.TermID) {
 
 // checkRepeatedDelete checks that the log entry e, which is being applied, may delete a row that is gone.
 func (j *Judge) checkRepeatedDelete(e *model.Entry, id model.TermID) {
-	if x := j.lifeCycles.lastDeleted[id]; x != nil {
+	if x := j.lifeCycles.withoutRow(id); x != nil {
 		j.checkRewrite(e, &ledger.Row{Place: x.place, Term: id})
 	}
 }
