@@ -28,6 +28,7 @@ type term struct {
 	closed  bool
 	req     uint64   // request under way; 0 is none
 	first   uint64   // the first request since the state has changed; 0 is none
+	repeats int      // requests in a row that have had no answer
 	retryAt sim.Time // retryAt is the earliest time for the next request.
 }
 
@@ -35,6 +36,9 @@ const (
 	timer          uint32 = 0
 	maxInFlight           = 8              // how many requests may be under way
 	sendRetryDelay        = 1 * sim.Second // after a send that failed
+	// steadyRepeats is after how many unanswered requests the timeout begins to double. Each may have left an entry in
+	// the log, so it has to outgrow any delay.
+	steadyRepeats = 6
 )
 
 // New returns the registry.
@@ -91,7 +95,7 @@ func (r *registry) matchReply(m *model.Msg) *term {
 	if isLateSuccess := m.Code == model.OK && t.first != 0 && m.Req >= t.first; t.req != m.Req && !isLateSuccess {
 		return nil
 	}
-	t.req, t.retryAt = 0, r.env.Now().Add(model.IdealRetry)
+	t.req, t.repeats, t.retryAt = 0, 0, r.env.Now().Add(model.IdealRetry)
 	return t
 }
 
@@ -105,7 +109,14 @@ func (r *registry) Valid(id model.TermID) bool {
 func (r *registry) SessionsRemoved(sim.NodeID, []model.Token) {}
 
 // CtrlEvent implements Registry: a controller may have connected.
-func (r *registry) CtrlEvent(core.Event, sim.NodeID) { r.wakeWithin(0) }
+func (r *registry) CtrlEvent(core.Event, sim.NodeID) {
+	for _, t := range r.terms {
+		if t.repeats > steadyRepeats {
+			t.repeats, t.retryAt = 0, r.env.Now()
+		}
+	}
+	r.wakeWithin(0)
+}
 
 // Expire handles the registry's only timer. It starts deleting the terminators that were closed, starts creating
 // those that were hosted, and sends the requests that are due. Host and Close leave this work to the timer, so
@@ -183,7 +194,11 @@ func (r *registry) sendRequest(t *term) bool {
 	if r.env.Send(ctrl, m) != model.OK {
 		return false
 	}
-	t.req, t.retryAt = m.Req, r.env.Now().Add(max(r.env.Params().RequestTimeout, model.IdealRetry))
+	if t.req != 0 {
+		t.repeats++
+	}
+	timeout := max(r.env.Params().RequestTimeout, model.IdealRetry) << min(max(0, t.repeats-steadyRepeats), 16)
+	t.req, t.retryAt = m.Req, r.env.Now().Add(timeout)
 	if t.first == 0 {
 		t.first = m.Req
 	}
@@ -233,7 +248,7 @@ func (r *registry) setState(t *term, state model.State, why model.Code) {
 		Kind: model.NoteState, Term: t.id, Service: t.key.Service, N: t.key.Index,
 		From: t.state, State: state, Code: why,
 	})
-	t.state, t.first = state, 0
+	t.state, t.first, t.repeats = state, 0, 0
 }
 
 // Canon writes the registry to a fingerprint, by which the simulator detects that a state recurs. A retry time is
@@ -250,6 +265,9 @@ func (r *registry) Canon(c *sim.Canon) {
 			c.When("again", t.retryAt)
 		}
 		c.Same(func(c *sim.Canon) { c.Count("req", t.req, t.req) })
+		if t.repeats > 0 {
+			c.Int("repeats", int64(t.repeats))
+		}
 		if t.first != 0 {
 			c.Same(func(c *sim.Canon) { c.Count("first", t.first, t.first) })
 		}

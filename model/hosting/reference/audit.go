@@ -284,5 +284,8 @@ func (t *entry) canon(c *sim.Canon, newest uint64) {
 	c.Flag("closed", t.closed)
 	c.Flag("under-way", t.req != 0)
 	c.Int("tries", int64(t.failures))
+	if t.timeouts > 0 {
+		c.Int("timeouts", int64(t.timeouts))
+	}
 	core.CanonTime(c, "at", t.retryAt)
 }

@@ -34,7 +34,8 @@
 //
 // It sends to the leader, as many at a time as the limiter allows; the second attempt goes to any controller. A newer
 // decision never waits for the answer to an older one, and only the answer to the newest one counts. After a timeout
-// or a failure it repeats: after 250 ms, then twice as long each time, up to 30 s, half of it random. When a
+// or a failure it repeats: after 250 ms, then twice as long each time, half of it random. After a
+// failure that ends at 30 s, but not after timeouts, since each of those may have left an entry in the log. When a
 // controller connects or begins to lead, all waiting ends within a second. A new leader also opens the window.
 // Waiting ends as well when the router turns away from a controller that has been busy for ten seconds.
 // Only a refusal, unlike busy, is always followed by a pause of a fifth of the timeout.

@@ -50,6 +50,7 @@ type entry struct {
 	retryAt    sim.Time // retryAt is when the backoff ends, or Never.
 	notBefore  sim.Time // no retry comes earlier, even if the backoff is cut short; see refusalPause
 	failures   int      // how many in a row have failed
+	timeouts   int      // how many of those have had no answer
 	createSent bool     // a create with this id may have been sent
 	closed     bool     // the newest decision is to delete it
 	// decisionPending is set while the entry is in registry.decided, waiting for flushDecisions.
@@ -168,7 +169,7 @@ func (r *registry) nextGeneration() uint64 {
 // startGeneration gives t a new generation and forgets its requests and backoff, so that replies to earlier
 // decisions are ignored.
 func (r *registry) startGeneration(t *entry) {
-	t.notBefore = 0
+	t.notBefore, t.timeouts = 0, 0
 	t.gen, t.firstReq, t.req, t.failures, t.retryAt = r.nextGeneration(), 0, 0, 0, sim.Never
 }
 

@@ -79,7 +79,7 @@ func (r *registry) matchReply(m *model.Msg, id model.TermID, wantState model.Sta
 		return nil
 	}
 	if m.Code == model.OK {
-		t.req, t.failures, t.retryAt = noRequest, 0, sim.Never
+		t.req, t.failures, t.timeouts, t.retryAt = noRequest, 0, 0, sim.Never
 		return t
 	}
 	if answersNewestRequest := m.Req == t.req; answersNewestRequest {

@@ -210,8 +210,11 @@ func (r *registry) chooseController(tries int) sim.NodeID {
 }
 
 // backOff schedules a retry of t after a failure, with exponential backoff and jitter.
-func (r *registry) backOff(t *entry) {
-	span := min(backoffFirst<<min(t.failures, 16), backoffMax)
+func (r *registry) backOff(t *entry) { r.backOffFor(t, 0) }
+
+// backOffFor is backOff with a lower bound for the span from which the pause is drawn.
+func (r *registry) backOffFor(t *entry, least sim.Duration) {
+	span := max(least, min(backoffFirst<<min(t.failures, 16), backoffMax))
 	t.failures++
 	t.req = 0
 	t.retryAt = max(t.notBefore, r.env.Now().Add(span/2+r.jitter(span/2)))
@@ -228,7 +231,7 @@ func (r *registry) jitter(span sim.Duration) sim.Duration {
 func (r *registry) shortenBackoffs() {
 	for _, t := range r.terms {
 		// Reset the count even if no retry is pending, or the pause after the next failure would still be long.
-		t.failures = 0
+		t.failures, t.timeouts = 0, 0
 	}
 	r.RetrySoon()
 }
@@ -260,7 +263,9 @@ func (r *registry) handleDue() {
 		r.env.Limiter().Backoff(expired.slot)
 		for _, t := range expired.terms {
 			if t.req == expired.req { // Otherwise a newer request or decision has replaced this one.
-				r.backOff(t)
+				// The request may have been written all the same, so this pause has to outgrow any delay.
+				r.backOffFor(t, backoffFirst<<min(t.timeouts, 20))
+				t.timeouts++
 			}
 		}
 	}
