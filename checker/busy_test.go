@@ -169,12 +169,10 @@ var busyCanaries = []canary{
 		})},
 	{"no-spin", "an edit replaces every third row", verdict.Violated, verdict.Closure,
 		spinWith(2, func(b *tale, _ uint64) uint64 { b.touch(web); return b.cycle(b.step, id(rtr1, 1), web, 0) })},
-	{"no-spin", "after two cycles a row lasts until the next fault", verdict.Holds, verdict.None,
-		spinWith(2, func(b *tale, _ uint64) uint64 {
-			b.pass(10 * sim.Second)
-			b.order(model.OpTransfer)
-			return b.cycle(b.step, id(rtr1, 1), web, 0)
-		})},
+	{"no-spin", "after two cycles a row lasts until the next fault", verdict.Violated, verdict.Closure,
+		spinWith(2, lastUntilFault)},
+	{"no-spin", "after each cycle a row lasts until the next fault", verdict.Holds, verdict.None,
+		spinWith(1, lastUntilFault)},
 
 	{"stays-converged", "undone once, before a fault", verdict.Violated, verdict.Closure, undoneBeforeFault(sim.Minute)},
 	{"stays-converged", "undone once at the start, before a fault", verdict.Holds, verdict.None, undoneBeforeFault(0)},
@@ -225,4 +223,11 @@ func TestPassSaysWhatExplainsItsDeletes(t *testing.T) {
 	b.says(t, "no-spin", verdict.Holds, "nothing spins in 4 creates and 4 deletes: 1 by the operator; "+
 		"1 of a terminator that was no longer wanted; 1 after a change or a fault that concerned the terminator; "+
 		"1 caused by the preceding create, but too few in a row for a spin")
+}
+
+// lastUntilFault is for spinWith. It lets a row last for a while, and then a fault causes its delete.
+func lastUntilFault(b *tale, _ uint64) uint64 {
+	b.pass(10 * sim.Second)
+	b.order(model.OpTransfer)
+	return b.cycle(b.step, id(rtr1, 1), web, 0)
 }

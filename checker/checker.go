@@ -33,7 +33,7 @@ type Checker struct {
 	causes         uint64                  // see Report.Causes
 	causesAtDelete map[model.TermID]uint64 // see isRepeatedDelete
 	countedCauses  []uint64                // bit set of the outside events counted as causes
-	unprompted     []uint64                // by place: see Harm.Unprompted
+	writes         []Writes                // by place, without their subjects
 	startedNodes   []uint64                // bit set of nodes that have started: the first start is no cause
 }
 

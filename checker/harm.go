@@ -7,6 +7,7 @@ import (
 	"gyre/checker/internal/clock"
 	"gyre/checker/internal/history"
 	"gyre/checker/internal/property"
+	"gyre/checker/internal/scope"
 	"gyre/checker/verdict"
 	"gyre/checker/view"
 	"gyre/internal/zitibase/ledger"
@@ -37,9 +38,8 @@ type Harm struct {
 	Recreated   verdict.Subject
 	// RecreatedAfter has the times of the first few outside events that those deletes have followed.
 	RecreatedAfter []sim.Time
-	// Unprompted counts such deletes for each terminator that has had several, without those that a router has decided
-	// on when it learned of an edit.
-	Unprompted []Recreations
+	// Writes has the terminators that have had needless writes or unprompted deletes, by router, service and index.
+	Writes []Writes
 
 	// Loops has the series of writes that may be oscillations, in the order in which they have become that long.
 	Loops []property.Loop
@@ -57,12 +57,37 @@ type LongOutage struct {
 	LastEvent sim.Time
 	// Due is the first deadline of reachable that the service has missed since its start, or sim.Never.
 	Due sim.Time
+	// OwedFrom is From, unless the outage has begun with the start of the cluster, which explains its first minutes.
+	OwedFrom sim.Time
+	Router   sim.NodeID // one that should host the service
 }
 
-// Recreations says how often a terminator was deleted although it was wanted.
-type Recreations struct {
+// Writes has the times of the writes of one terminator that the log could have been spared.
+type Writes struct {
 	verdict.Subject
-	Count uint64
+	// UnpromptedDeletes are those while it was wanted, unless its router has decided on them when it learned of an edit.
+	UnpromptedDeletes []sim.Time
+	OwnDeletes        []sim.Time // those of them that have followed a fault, and not an edit
+	Needless          []sim.Time // writes that have changed nothing
+}
+
+// OutagesOf returns the part of LongOutages that is about a service.
+func (h *Harm) OutagesOf(service model.ServiceID) []LongOutage {
+	byService := func(o LongOutage, s model.ServiceID) int { return cmp.Compare(o.Service, s) }
+	first, _ := slices.BinarySearchFunc(h.LongOutages, service, byService)
+	end, _ := slices.BinarySearchFunc(h.LongOutages, service+1, byService)
+	return h.LongOutages[first:end]
+}
+
+// WritesOf returns the writes of a terminator, whichever id it has.
+func (h *Harm) WritesOf(s verdict.Subject) Writes {
+	i, ok := slices.BinarySearchFunc(h.Writes, s, func(w Writes, s verdict.Subject) int {
+		return cmp.Or(cmp.Compare(w.Router, s.Router), cmp.Compare(w.Service, s.Service), cmp.Compare(w.Index, s.Index))
+	})
+	if !ok {
+		return Writes{}
+	}
+	return h.Writes[i]
 }
 
 // Length returns how long the outage has lasted.
@@ -91,9 +116,11 @@ func (c *Checker) harm(end *property.End) Harm {
 	most := record.MostRecreations()
 	h.Recreations, h.RecreatedAfter = most.Count, most.After
 	h.Recreated = verdict.Subject{Router: most.Router, Service: most.Service, Index: most.Index}
-	for place, count := range c.unprompted {
-		if count > 1 {
-			h.Unprompted = append(h.Unprompted, Recreations{c.run.Subject(int32(place), 0), count})
+	for _, place := range end.Places {
+		if int(place) < len(c.writes) && len(c.writes[place].UnpromptedDeletes)+len(c.writes[place].Needless) > 0 {
+			w := c.writes[place]
+			w.Subject = c.run.Subject(place, 0)
+			h.Writes = append(h.Writes, w)
 		}
 	}
 	return h
@@ -104,13 +131,41 @@ func (c *Checker) countUnprompted(t *view.Term, by model.Origin) {
 	if by == model.ByOperator || c.view.Places[t.Place].Want != ledger.Wanted || c.run.Causes.Of(t).ByEdit {
 		return
 	}
-	c.unprompted = append(c.unprompted, make([]uint64, max(0, int(t.Place)+1-len(c.unprompted)))...)
-	c.unprompted[t.Place]++
+	w := c.writesOf(t.Place)
+	w.UnpromptedDeletes = append(w.UnpromptedDeletes, c.view.Now)
+	s := c.run.ScopeOf(t.Place)
+	if c.view.Clock.Phase(s) == c.view.Clock.Phase(scope.Scope{Router: s.Router, Program: s.Program}) {
+		w.OwnDeletes = append(w.OwnDeletes, c.view.Now)
+	}
+}
+
+// countNeedless handles a write that has changed nothing. A router has to delete even an id that has never had a row.
+func (c *Checker) countNeedless(id model.TermID, by model.Origin) {
+	i := c.view.Term(id)
+	if place, ok := c.view.PlaceOfRow(id); ok && by != model.ByOperator && (i < 0 || c.view.Terms[i].Created != 0) {
+		w := c.writesOf(place)
+		w.Needless = append(w.Needless, c.view.Now)
+	}
+}
+
+// writesOf returns the writes of a place so far.
+func (c *Checker) writesOf(place int32) *Writes {
+	c.writes = append(c.writes, make([]Writes, max(0, int(place)+1-len(c.writes)))...)
+	return &c.writes[place]
 }
 
 func (c *Checker) longOutages() (all []LongOutage) {
+	hosts := map[model.ServiceID]sim.NodeID{}
+	for i := range c.view.Places {
+		if p := &c.view.Places[i]; hosts[p.Service] == 0 || p.Want == ledger.Wanted {
+			hosts[p.Service] = p.Router
+		}
+	}
 	for _, o := range c.view.History.LongOutages() {
-		long := LongOutage{o.Service, o.From, o.To, o.Controller == 0, o.After[1], sim.Never}
+		long := LongOutage{o.Service, o.From, o.To, o.Controller == 0, o.After[1], sim.Never, o.From, hosts[o.Service]}
+		if o.Initial && o.From < sim.Time(clock.BootTime) {
+			long.OwedFrom = clock.BootRepaired
+		}
 		if c.run.Config.Params.ReachableWithin <= clock.OutageLimit { // Otherwise the deadlines do not count.
 			long.Due = c.run.Deadlines.MissedSince(o.Service, o.From)
 		}

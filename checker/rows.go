@@ -50,6 +50,7 @@ func (c *Checker) applyFacts(s sim.Stamp, e *model.Entry, code model.Code) {
 		case ledger.Nothing, ledger.Renewed, ledger.Updated:
 			if !f.Changes() {
 				c.view.History.NoOps++
+				c.countNeedless(f.Row.Term, e.Origin)
 			}
 			if f.Kind == ledger.Updated || f.Changes() {
 				c.view.Updated(f.Row.Term)

@@ -31,6 +31,7 @@ type Config struct {
 	Genesis     []Entry      // entries that every controller has applied before the run, as indexes 1, 2, ...
 	LeanRaft    bool         // controllers do without etcd's raft library: the same run, but faster
 	Standalone  bool         // the only controller has no raft
+	SlowestLink sim.Duration // the most latency and jitter of a link that has its own, for the checker's bounds
 
 	// LoginsEnd is supposed by experiments, to see whether a result depends on a gap of the model: see
 	// ClosesExpiredLogins.

@@ -75,6 +75,9 @@ type Verdict struct {
 // often than changes and faults explain.
 const Oscillates = "oscillates"
 
+// Excess is the Problem of a harm that the deadlines tolerate, but that a correct algorithm does not suffer.
+const Excess = "excess"
+
 // OwnCheck is the Problem of a violation of a user's own check, and so begins the class of its bucket.
 const OwnCheck = "check"
 

@@ -15,12 +15,11 @@ import (
 // EventCost returns the part of each calm period that the event at its start explains: the time for a delete and a
 // create.
 func (v *View) EventCost() sim.Duration {
-	return max(clock.MinEventCost, hopsPerRepair*(v.params.Latency+v.params.Jitter))
+	return max(clock.MinEventCost, clock.HopsPerRepair*(v.params.Latency+v.params.Jitter))
 }
 
-// Healthy reports whether the cluster has a healthy core, which the router and the program of p can reach, and
-// which answers in time.
-func (v *View) Healthy(p *Place) bool { return v.healthySince(p) <= v.Now && !v.RequestsTimeOut() }
+// Healthy reports whether the cluster has a healthy core, which the router and the program of p can reach.
+func (v *View) Healthy(p *Place) bool { return v.healthySince(p) <= v.Now }
 
 // healthySince returns since when the scenario has excused nothing that concerns p, or Never if it does now.
 func (v *View) healthySince(p *Place) sim.Time {
@@ -101,7 +100,7 @@ func (v *View) avoidableThrough(p *Place, k int) sim.Time {
 	if since == sim.Never || missesGossip {
 		return sim.Never
 	}
-	return v.LastProgress(p.Router, since).Add(v.SlackSince(s, since))
+	return since.Add(v.SlackSince(s, since))
 }
 
 // reachesCoreSince returns when the oldest of a router's working channels to the healthy core began to work, or Never.

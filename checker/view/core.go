@@ -14,12 +14,8 @@ import (
 // This file derives the healthy core from the scenario's faults: a majority of voters that reach each other. The clock
 // of a router's terminators runs while the router can reach a member of the core, whatever else is broken.
 
-// hopsPerRepair is the number of messages in a delete and a create: request, forward, append, acknowledge, and back.
-const hopsPerRepair = 16
-
-// longestLag is how long a router waits for the answer to a create before it takes that as congestion
-// (EstablishmentTimeout in router/xgress_common).
-const longestLag = 30 * sim.Second
+// hopsPerWrite is the number of messages in a create or a delete.
+const hopsPerWrite = clock.HopsPerRepair / 2
 
 // A core is a set of controllers that owes progress.
 type core struct {
@@ -29,7 +25,6 @@ type core struct {
 	delay       sim.Duration                 // the most of those
 	quorumDelay sim.Duration                 // the most within its fastest majority
 	lag         sim.Duration                 // what they add to each entry that its leader applies
-	timesOut    bool                         // it needs a controller that lags beyond the timeout of a request
 }
 
 // updateCore must be called after each change of the faults, the membership or the leader.
@@ -53,8 +48,7 @@ func (v *View) updateCore() {
 
 // beforeCoreChanges restarts the deadlines that a change of the core concerns.
 func (v *View) beforeCoreChanges(next *core) {
-	if next.obstacle != clock.None || next.quorumDelay != v.core.quorumDelay || next.lag != v.core.lag ||
-		next.timesOut != v.core.timesOut {
+	if next.obstacle != clock.None || next.quorumDelay != v.core.quorumDelay || next.lag != v.core.lag {
 		v.Clock.Extend(scope.All(), v.Now)
 		return
 	}
@@ -90,9 +84,8 @@ func (f *formerDelay) since(from sim.Time) sim.Duration {
 // electionDue returns until when the last fault of a controller explains elections. Later ones are the cluster's own
 // doing.
 func (v *View) electionDue() sim.Time {
-	const attempts = 4
-	attempt := raftlog.LongestElection(v.params)
-	return max(v.Clock.Phase(scope.All()).Since, v.lastFollowerFault).Add(max(sim.Minute, attempts*attempt))
+	elections := clock.ElectionAttempts * raftlog.LongestElection(v.params)
+	return max(v.Clock.Phase(scope.All()).Since, v.lastFollowerFault).Add(max(clock.OutageLimit, elections))
 }
 
 // leaderChanged handles the election or the loss of a leader.
@@ -139,7 +132,6 @@ func (v *View) findCore() core {
 	}
 	for k, ctl := range x.ctls {
 		if found.members.has(k) {
-			found.timesOut = found.timesOut || v.delayAt(ctl) >= model.DialWait
 			found.delays[k] = v.delayAt(ctl) + x.roundTrip(x.ctls[centre], ctl)/2
 		}
 	}
@@ -150,13 +142,13 @@ func (v *View) findCore() core {
 
 // tooSlow returns the controllers that owe nothing because they are slow. A cluster does without those that need longer
 // than the timeout of a request. If it cannot, because one of them leads or the others are no majority, it still makes
-// its writes, though late. A lag below longestLag then only lengthens the limits.
+// its writes, though late. A lag below clock.LongestLag then only lengthens the limits.
 func (v *View) tooSlow(running controllers) controllers {
 	x := &v.net
 	var slow, stalled controllers
 	for k, ctl := range x.ctls {
 		slow.put(1<<k, v.delayAt(ctl) >= model.DialWait)
-		stalled.put(1<<k, x.lag[ctl] >= longestLag || v.delayAt(ctl)-x.lag[ctl] >= model.DialWait)
+		stalled.put(1<<k, x.lag[ctl] >= clock.LongestLag || v.delayAt(ctl)-x.lag[ctl] >= model.DialWait)
 	}
 	areNeeded := slow&running&x.bitOf(v.Leader.Node) != 0 || !x.isMajority(running&^slow)
 	if areNeeded {
@@ -243,14 +235,10 @@ func (v *View) InCore(ctl sim.NodeID) bool {
 	return v.core.obstacle == clock.None && v.core.members&v.net.bitOf(ctl) != 0
 }
 
-// RequestsTimeOut reports whether the core makes its writes only after their timeouts, so that they may be repeated.
-func (v *View) RequestsTimeOut() bool { return v.core.timesOut }
-
-// Slack returns by how much the injected delays lengthen a repair of the terminators in s.
+// Slack returns by how much the injected delays, and the writes that are ahead of it, lengthen a repair within s.
 func (v *View) Slack(s scope.Scope) sim.Duration { return v.SlackSince(s, v.Now) }
 
-// SlackSince is Slack for a repair that has been owed since a time. Delays that have ended since then count too, and
-// so does the time that the log has spent on other work.
+// SlackSince is Slack for a repair that has been owed since a time. Delays that have ended since then count too.
 func (v *View) SlackSince(s scope.Scope, from sim.Time) sim.Duration {
 	restart := max(from, v.Clock.LastRestart(s))
 	delay := max(v.core.delay, v.formerDelay.since(restart))
@@ -260,18 +248,7 @@ func (v *View) SlackSince(s scope.Scope, from sim.Time) sim.Duration {
 	if s.Program != 0 {
 		delay += v.delayAt(s.Program) + v.net.roundTrip(s.Program, s.Router)/2
 	}
-	// The leader applies one entry at a time, so a repair may wait for a delete and a create of each other wrong place.
-	others := 2 * sim.Duration(max(0, v.peakWrong-1)) * v.core.lag
-	return hopsPerRepair*delay + max(others, v.LogWorkSince(from))
-}
-
-// addWrong changes the number of wrong places, and keeps its peak.
-func (v *View) addWrong(n int64) {
-	if v.Wrong == 0 {
-		v.peakWrong = 0
-	}
-	v.Wrong += n
-	v.peakWrong = max(v.peakWrong, v.Wrong)
+	return clock.HopsPerRepair*delay + v.queueTime(from, delay-v.core.lag)
 }
 
 // IsProgramCutOff reports whether the scenario keeps the program of a place from asking for its terminator. The program

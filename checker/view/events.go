@@ -276,7 +276,6 @@ func (v *View) Enter(term int32, s sim.Stamp, m *model.Msg) (wentWrong bool) {
 	if m.Code == model.WhyReconnect {
 		v.reactedToReconnect(s.Node)
 	}
-	v.entryChanges(&v.Routers[host], t, m.State)
 	t.State, t.Since = m.State, s.At
 	if m.State == model.Deleting {
 		t.Deleting = s.Step // when the router began to delete it

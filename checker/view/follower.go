@@ -40,9 +40,6 @@ func (v *View) connected(node sim.NodeID, in *sim.Input[model.Msg]) {
 // Sent notes which controller a router or a program is using, given a message that it sends.
 func (v *View) Sent(node sim.NodeID, e *sim.Effect[model.Msg]) {
 	isWrite := e.Msg.Kind == model.CreateRequest || e.Msg.Kind == model.RemoveRequest
-	if isWrite {
-		v.noteCongestion(node, &e.Msg)
-	}
 	if e.Msg.Kind == model.Route {
 		v.routed(node, &e.Msg)
 	}
@@ -64,9 +61,6 @@ func (v *View) Sent(node sim.NodeID, e *sim.Effect[model.Msg]) {
 // answered handles the reply to a router's write.
 func (v *View) answered(router sim.NodeID, in *sim.Input[model.Msg]) {
 	v.History.Answered(in)
-	if in.Msg.Code == model.Busy {
-		v.noteCongestion(router, &in.Msg)
-	}
 	if k := slices.Index(v.net.ctls, in.From); k >= 0 && in.Msg.Code == model.OK {
 		u := &v.usesOf(router)[k]
 		u.open = max(0, u.open-1)

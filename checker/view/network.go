@@ -5,6 +5,7 @@ import (
 	"math/bits"
 	"slices"
 
+	"gyre/checker/internal/clock"
 	"gyre/checker/internal/scope"
 	"gyre/model"
 	"gyre/sim"
@@ -64,10 +65,6 @@ type network struct {
 	totalDelay   sim.Duration // the sum over links
 	longestDelay sim.Duration // of any link so far
 }
-
-// programProbeTime is the longest that an SDK takes to notice a silent channel: ziti-sdk-c probes it every minute, and
-// waits ten seconds for the answer (LATENCY_INTERVAL in library/channel.c).
-const programProbeTime = 70 * sim.Second
 
 // linkState is one direction between two nodes.
 type linkState struct {
@@ -199,8 +196,7 @@ func (v *View) BlocksAnswers(router, program sim.NodeID) bool {
 
 // AddedRoundTrip returns how much longer the links that are slowed now can make a write and its answer take.
 func (v *View) AddedRoundTrip() sim.Duration {
-	const hops = 8 // request, forward, append, acknowledge, and back
-	return min(v.net.totalDelay, hops*v.net.longestDelay)
+	return min(v.net.totalDelay, hopsPerWrite*v.net.longestDelay)
 }
 
 // dialDisturbedAt returns the time of the last event that may have broken a connection between two nodes. a has the
@@ -281,7 +277,7 @@ func (v *View) Outside(at sim.Time, e sim.Outside) {
 		net.updateLink(e.Node, e.Peer, func(l *linkState) { l.halfOpen = staysInForce })
 	case sim.HalfOpened:
 		net.updateLink(e.Node, e.Peer, func(l *linkState) { l.halfOpen = true })
-		net.unnoticedUntil[[2]sim.NodeID{e.Node, e.Peer}] = at.Add(programProbeTime)
+		net.unnoticedUntil[[2]sim.NodeID{e.Node, e.Peer}] = at.Add(clock.ProgramProbe)
 		net.halfOpenedAt[[2]sim.NodeID{e.Node, e.Peer}] = at
 		// A controller refuses new connections from a peer while it holds a half-open one; see peerGreeted.
 		if betweenControllers := net.bitOf(e.Node) != 0 && net.bitOf(e.Peer) != 0; betweenControllers {

@@ -60,7 +60,7 @@ func (v *View) crashRouter(node sim.NodeID, router int32) {
 	delete(v.uses, node)
 	r := &v.Routers[router]
 	wasConnected := r.Connected()
-	r.Up, r.channels, r.routableFrom, r.unfinished = false, r.channels[:0], 0, 0
+	r.Up, r.channels, r.routableFrom = false, r.channels[:0], 0
 	v.updateConnected(r, wasConnected)
 	for i := range v.Terms {
 		t := &v.Terms[i]

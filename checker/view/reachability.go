@@ -4,6 +4,7 @@ import (
 	"math/bits"
 	"slices"
 
+	"gyre/checker/internal/clock"
 	"gyre/checker/internal/history"
 	"gyre/internal/zitibase/ledger"
 	"gyre/model"
@@ -134,14 +135,6 @@ func (v *View) currentRoutes(p *Place) placeRoutes {
 // bitDelta returns 1 if controller k was added to a set, -1 if it was removed, and otherwise 0.
 func bitDelta(was, is controllers, k int) int32 { return int32(is>>k&1) - int32(was>>k&1) }
 
-// bootTime is how long the start of a run takes, in which all processes boot at once. Real clusters do not start like
-// that, so a service that nobody has reached yet since then is not late before bootRepaired, which leaves time for
-// a retry in any release.
-const (
-	bootTime     = 10 * sim.Second
-	bootRepaired = sim.Time(5 * sim.Minute)
-)
-
 // updateOutageTimers notes whether the clients of the k-th controller have an avoidable outage of a service: they reach
 // nothing although a router that should host it is connected, and the cluster is not just starting.
 func (v *View) updateOutageTimers(s model.ServiceID, k int) {
@@ -153,7 +146,7 @@ func (v *View) updateOutageTimers(s model.ServiceID, k int) {
 	case avoidable && !wasAvoidable:
 		state.avoidableSince = v.Now
 		if state.booting {
-			state.avoidableSince = max(v.Now, bootRepaired)
+			state.avoidableSince = max(v.Now, clock.BootRepaired)
 		}
 		v.avoidableOutages++
 	case wasAvoidable && !avoidable:
@@ -171,10 +164,10 @@ func (v *View) updateOutageTimers(s model.ServiceID, k int) {
 }
 
 // updateBooting tracks whether the current outage, if there is one, is the wait for the cluster's first start: it began
-// within bootTime, and no client has reached the service yet.
+// within clock.BootTime, and no client has reached the service yet.
 func (x *route) updateBooting(inOutage bool, now sim.Time) {
 	x.wasReachable = x.wasReachable || x.reachable > 0
-	beganAtBoot := x.booting || now < sim.Time(bootTime)
+	beganAtBoot := x.booting || now < sim.Time(clock.BootTime)
 	x.booting = inOutage && beganAtBoot && !x.wasReachable
 }
 

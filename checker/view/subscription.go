@@ -46,15 +46,11 @@ func (v *View) isHeldBack(r *Router, change policyChange) bool {
 	if k < 0 || v.applied[k] >= change.index || !v.serving.has(k) || !v.net.canConnect(r.Node, source) {
 		return false
 	}
-	if v.applied[k] >= v.indexWithoutRepetitions(source, change) {
-		return false
-	}
 	if !v.core.members.has(k) {
 		return true
 	}
 	// A lag explains its length for each entry of the backlog. Beyond that, the controller has the usual limit.
-	backlog := sim.Duration(change.index - v.lastCurrent[k])
-	limit := backlog*(v.delayAt(source)+v.params.ApplyCost) + clock.OutageLimit
+	limit := v.timeToApply(k, change.index) + clock.OutageLimit
 	since := max(change.at, v.Clock.LastRestart(scope.All()), v.net.touched[[2]sim.NodeID{0, source}])
 	return v.net.lag[source] > 0 && v.Now.Sub(since) <= limit
 }
@@ -72,11 +68,10 @@ func (v *View) CaughtUpTo(ctl sim.NodeID, index uint64) {
 		v.confirmJoin(ctl)
 	}
 	if ctl == v.Leader.Node {
-		v.leaderApplied(index)
+		v.load.lastEntry = v.Now
 	}
 	v.calls.wiped.put(1<<k, false)
 	v.applied[k] = index
-	v.repetitions[k].applied(index, index >= v.Log.Index())
 	if index >= v.Log.Index() || index < v.lastCurrent[k] {
 		v.lastCurrent[k] = index
 	}
@@ -93,7 +88,7 @@ func (v *View) endWaitsFor(ctl sim.NodeID, upTo uint64) {
 		for _, place := range r.places {
 			p := &v.Places[place]
 			change := v.lastChange(p)
-			if change.at != 0 && v.indexWithoutRepetitions(ctl, change) <= upTo && v.isHeldBack(r, change) {
+			if change.at != 0 && change.index <= upTo && v.isHeldBack(r, change) {
 				v.Clock.Extend(scope.OfPlace(p.Place, &v.SDKs), v.Now)
 			}
 		}

@@ -39,14 +39,12 @@ type View struct {
 	scopes       scope.Cluster
 	core         core
 	formerDelay  formerDelay // of the core
-	logWork      logWork
-	leaderWork   leaderWork
+	load         load
+	slowestLink  sim.Duration // the latency and jitter of a link without faults, at most
 	calls        calls
 	applied      [maxControllers]uint64      // the last log index of each
 	lastCurrent  [maxControllers]uint64      // that index when each last had no backlog, or began to apply the log again
-	repetitions  [maxControllers]repetitions // in the backlog of each
 	programRuled map[sim.NodeID]policyChange // the last of each program
-	peakWrong    int64                       // the highest Wrong since it has last risen from 0
 	params       *model.Params
 	serving      controllers // that clients ask now
 
@@ -84,9 +82,6 @@ type Router struct {
 	routableSince [maxControllers]sim.Time // by controller: when routableFrom has last changed
 	wrongSince    sim.Time                 // when Wrong has last risen from 0
 	subscription  subscription
-	queue         queue
-	unfinished    int64        // entries that it is creating or deleting
-	heldBack      sim.Time     // when the run has last shown that it cannot write faster
 	identity      sim.NodeID   // Node, unless it is the twin of another router
 	Lost          sim.Time     // when it has last ceased to be Connected
 	delay         sim.Duration // the most that faults add to a hop between it and the core
@@ -131,11 +126,10 @@ type Place struct {
 	Deletes uint64
 	Newest  model.TermID // its newest terminator id
 
-	lastDeleted                model.TermID // of its rows
-	wantedSince                sim.Time     // when Want last changed
-	wantedIndex                uint64       // the end of the log at that time
-	wrongFrom                  sim.Time     // when it last became wrong
-	createdAfter, deletedAfter uint64       // see takeNeed; the number of an event plus one
+	lastDeleted model.TermID // of its rows
+	wantedSince sim.Time     // when Want last changed
+	wantedIndex uint64       // the end of the log at that time
+	wrongFrom   sim.Time     // when it last became wrong
 }
 
 // right reports whether the place has as many rows as it should, each of them hosted.
@@ -167,7 +161,6 @@ type Term struct {
 	Since      sim.Time    // when the entry entered that state
 	Deleting   uint64      // the newest step in which the router began to delete it
 
-	asked sim.Time // when the router has last tried to send a request for the entry in that state, or 0
 	// boundAt is when the entry appeared, or when a newer bind of its program last took it over.
 	boundAt sim.Time
 }
@@ -190,6 +183,7 @@ func New(cfg *model.Config) *View {
 		v.byNode[node] = int32(len(v.Routers)) // the index in Routers plus one, so that 0 means no router
 		v.updateCutOff(&v.Routers[len(v.Routers)-1])
 	}
+	v.slowestLink = max(cfg.SlowestLink, cfg.Params.Latency+cfg.Params.Jitter)
 	v.Clock.Restarting = v.endCalmPeriods
 	return v
 }
@@ -232,10 +226,14 @@ func (v *View) FindPlace(p ledger.Place) (i int32, ok bool) {
 	return i, ok
 }
 
-// PlaceOfRow returns the position of the place that has the row of an id, or whose last deleted row that was.
+// PlaceOfRow returns the position of the place that has the row or the entry of an id, or whose last deleted row that
+// was.
 func (v *View) PlaceOfRow(id model.TermID) (i int32, ok bool) {
 	if term := v.Term(id); term >= 0 && v.Terms[term].Row {
 		return v.Terms[term].Place, true
+	}
+	if term := v.Term(id); term >= 0 && v.Terms[term].EntryPlace >= 0 { // It may never have had a row.
+		return v.Terms[term].EntryPlace, true
 	}
 	i, ok = v.lastDeleted[id]
 	return i, ok

@@ -32,6 +32,13 @@ func buildConfig(p *plan.Plan, algorithm model.Algorithm, params model.Params, s
 	if algorithm.Version != "" && p.NamesVersions() {
 		_, c.Version, _ = model.RunAs(algorithm.Version)
 	}
+	for _, link := range p.Links {
+		jitter := link.Jitter
+		if jitter < 0 {
+			jitter = params.Jitter
+		}
+		c.SlowestLink = max(c.SlowestLink, link.Latency+jitter)
+	}
 	assignRoles(c, p)
 	for _, t := range p.Twins { // routers that share an identity
 		c.Twins = append(c.Twins, model.Twin{Node: p.Node(t[0]), Of: p.Node(t[1])})

@@ -3,6 +3,7 @@ package bound
 import (
 	"strings"
 
+	"gyre/checker/internal/clock"
 	"gyre/checker/internal/phrase"
 	"gyre/internal/zitibase/gossip"
 	"gyre/model"
@@ -178,8 +179,8 @@ func sumTerms(parts []boundTerm) Bound {
 // Redial returns the time in which a router must connect, after it has been dialing in vain for some time. It allows a
 // minute beyond the timeouts, in which the controller refuses a second channel.
 func Redial(cfg *model.Config, inVain sim.Duration) sim.Duration {
-	return sim.Minute + maxOverReleases(cfg, func(r model.Release) []boundTerm {
+	return clock.RefusedChannel + maxOverReleases(cfg, func(r model.Release) []boundTerm {
 		const noticingAndDialing = 2
-		return connectivityTimeouts(&cfg.Params, r, sim.Time(max(0, inVain)+sim.Minute))[:noticingAndDialing]
+		return connectivityTimeouts(&cfg.Params, r, sim.Time(max(0, inVain)+clock.RefusedChannel))[:noticingAndDialing]
 	}).Length
 }

@@ -5,23 +5,13 @@ import (
 	"gyre/sim"
 )
 
-const (
-	// OutageLimit is how long a service may be unreachable after an outside event.
-	OutageLimit = sim.Minute
-	// MinEventCost is the least time by which one outside event may delay a repair.
-	MinEventCost = 5 * sim.Second
-	// Patience is how many times its limit a repair may take in all, beyond the cost of the events, if these keep
-	// restarting the clock. It is more than one because an event can also make a router wait for its next retry.
-	Patience = 3
-)
-
 // A Clock is fed with outside events, and with the obstacles that follow from them. Its zero value has seen none.
 type Clock struct {
 	// Restarting, unless it is nil, is called before the clock of a scope restarts or stops. It also gets the time at
 	// which that has last happened.
 	Restarting func(s scope.Scope, last sim.Time)
 
-	// Settled is set once the scenario has no further step.
+	// Settled is set once the scenario has no further step. It tells whether a run is complete, and moves no deadline.
 	Settled bool
 
 	latest    sim.Time

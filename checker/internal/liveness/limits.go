@@ -61,10 +61,10 @@ func (m *Monitor) repair() sim.Duration {
 	return m.reaction() + bound.OneByOne(&m.config.Params, wanted)
 }
 
-// fromLastRestart counts from the last event that has reached the subject, or from its router's last progress.
+// fromLastRestart counts from the last event that has reached the subject.
 func (m *Monitor) fromLastRestart(l *Lapse, length sim.Duration) {
 	l.From = max(l.From, l.Since, m.view.Clock.LastRestart(l.Scope), m.view.DisturbedAt(l.Controller))
-	l.From, l.slack = m.view.LastProgress(l.Scope.Router, l.From), m.view.SlackSince(l.Scope, l.From)
+	l.slack = m.view.SlackSince(l.Scope, l.From)
 	l.Due = l.From.Add(length + l.slack)
 }
 

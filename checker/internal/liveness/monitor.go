@@ -118,7 +118,27 @@ func (m *Monitor) LookAgain(property string) {
 }
 
 // BeforeEvent is Advance for an outside event, which may restart the clock.
-func (m *Monitor) BeforeEvent(now sim.Time) { m.lookAtRows(now, true) }
+func (m *Monitor) BeforeEvent(now sim.Time) {
+	m.lookAtRows(now, true)
+	if now.Sub(m.view.Clock.Latest()) <= m.shortestReaction() {
+		return
+	}
+	// A run that had ended here would have had to be right, and a later step must not undo that verdict.
+	for i := range m.table {
+		r := &m.table[i]
+		if !r.isAboutState() || r.lapses == nil || r.breach.Lapses != nil {
+			continue
+		}
+		var overdue []Lapse
+		for _, l := range m.lapsesOf(r, now, true) {
+			if l.Overdue {
+				l.Due = now
+				overdue = append(overdue, l)
+			}
+		}
+		r.breach = Breach{overdue, m.causes.LastActivity, now}
+	}
+}
 
 func (m *Monitor) lookAtRows(now sim.Time, isBeforeEvent bool) {
 	m.next = sim.Never
@@ -194,7 +214,7 @@ func (m *Monitor) charge(a account, l *Lapse, now sim.Time) account {
 	if l.Excuse != nil || l.Overdue {
 		return a
 	}
-	excess := a.Charge(l.From.Add(m.view.EventCost()+l.slack), now, l.Due.Sub(l.From)) - m.view.LogWorkSince(l.Since)
+	excess := a.Charge(l.From.Add(m.view.EventCost()+l.slack), now, l.Due.Sub(l.From))
 	if excess > 0 {
 		l.Overdue, l.Interrupted, l.From, l.Due = true, true, l.Since, now.Add(-excess)
 	}

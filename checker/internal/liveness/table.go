@@ -8,9 +8,12 @@
 //     lengthens the limit.
 //  5. An event that spares the leader, a majority and the path that a router uses restarts none of its clocks, and
 //     explains no delete.
-//  6. Work that the scenario slows down only has to keep making progress. The run has to show what holds it back.
+//  6. A limit follows from the configuration, the faults in force and the work that the scenario asks for. The few
+//     constants beyond that are the allowances of package clock.
 //
-// This is eventually stable reconciliation (Anvil, OSDI 2024) with a deadline, which makes it a safety property.
+// This is eventually stable reconciliation (Anvil, OSDI 2024) with a deadline, which makes it a safety property. No
+// deadline runs for a terminator while faults that can affect it keep changing, or prevent its repair. That harm is
+// measured, and package play compares it with that of a correct algorithm.
 //
 // # When the time begins
 //
@@ -54,21 +57,15 @@
 //
 // # What lengthens a limit
 //
-// A leader or a majority that lags by less than 30 seconds owes its repairs. From five seconds on, requests time out,
-// so routers may repeat them, and only the deadlines of this package apply.
+// A leader or a majority that lags by less than 30 seconds owes its repairs. A delay counts once for each of those
+// sixteen messages.
 //
-// A delay counts once for each of those sixteen messages. A leader's lag also counts twice for each other terminator
-// that has to be repaired, since the leader applies one entry at a time. Rule 6 has three cases:
+// A repair may also wait for the operator's edits, and for a delete and a create of each terminator that has been wrong
+// at the same time. Each of those writes costs the time to apply an entry, and its share of a round trip in the window
+// of a router. If the log takes longer for them than a request waits, each is repeated. The limit grows by that sum,
+// but only while the log is at work. A controller that catches up with the log gets the cost of each entry.
 //
-//   - If the log is busy, as with a high apply-cost or a leader that lags, the deadline moves by the time spent on
-//     needed entries: the operator's, and one create and one delete of a terminator for each event.
-//   - A router may have more to do than window-max admits, or a backlog of requests that time out, are turned away as
-//     busy or have to be repeated. The deadline then restarts whenever it finishes work that may have been ahead in its
-//     queue.
-//   - While a controller catches up with the log, the deadline moves by the cost of each entry. With lag or overload,
-//     it restarts with each.
-//
-// A cluster that stalls or spins gets no further time, and a terminator that is passed over for ever still fails.
+// So a cluster that stalls gets no further time, and a terminator that is passed over for ever still fails.
 //
 // # What stops the clock
 //
@@ -96,6 +93,12 @@ type Obligation struct {
 	// lapses yields the subjects for which the condition is false now. If that takes more than the view and the history,
 	// it is nil here, and the property gives it to Monitor.Provide.
 	lapses func(m *Monitor, yield func(Lapse))
+}
+
+// isAboutState reports whether the condition has to be true whenever the scenario has stood still for as long as its
+// limit, however recently it has become false. The other conditions are about work, which may begin at any time.
+func (o *Obligation) isAboutState() bool {
+	return o.Limit == Repair && o.Property != "converges" && o.Property != "no-stuck" && o.Property != "replicated"
 }
 
 // A Limit names the time for which a condition may be false.

@@ -143,7 +143,7 @@ type StateRule struct {
 	IfNone   string                             // the text if there are none
 }
 
-// StateVerdict returns the verdict on such an obligation. Once the scenario has settled, its condition has to be true
+// StateVerdict returns the verdict on such an obligation. If the scenario has stood still, its condition has to be true
 // at the end, however recently it has become false.
 func (r *Run) StateVerdict(e *End, rule StateRule) verdict.Verdict {
 	describe := func(lapses []liveness.Lapse) string { return fmt.Sprintf(rule.Problem, r.Join(lapses, rule.Item)) }

@@ -20,23 +20,6 @@ func (r *Run) ScopeOf(place int32) scope.Scope {
 // PhaseOf returns the current quiet phase of a place.
 func (r *Run) PhaseOf(place int32) clock.Phase { return r.Clock.Phase(r.ScopeOf(place)) }
 
-// owesRestSince returns since when the terminators in s have had no reason to change. An obstacle can have new effects
-// at any time, unless the scenario has left it in force for the settle phase. So can requests that time out.
-func (r *Run) owesRestSince(s scope.Scope) sim.Time {
-	since := r.Clock.UndisturbedSince(s)
-	if r.View.of.RequestsTimeOut() {
-		since = sim.Never
-	}
-	switch {
-	case !r.Clock.Settled():
-		return since
-	case since == sim.Never:
-		return r.Clock.Latest()
-	default: // A step that reaches no terminator can still restart the clock, as the end of a follower's lag does.
-		return min(since, max(r.Clock.Latest(), r.History.LastStep))
-	}
-}
-
 // ReactionsOver reports whether the last outside event that reached a place is so long ago that nothing can be a
 // reaction to it any more.
 func (r *Run) ReactionsOver(place int32) bool { return r.placePast(place, 0) }
@@ -47,8 +30,15 @@ func (r *Run) PastDeadline(place int32) bool {
 }
 
 func (r *Run) placePast(place int32, extra sim.Duration) bool {
-	return r.Now() > sim.Time(r.shortestReaction) && r.pastWork(r.owesRestSince(r.ScopeOf(place)), extra) &&
-		(r.Clock.Settled() || r.View.Healthy(place) && !r.View.HasMixedVersions())
+	return r.Now() > sim.Time(r.shortestReaction) && r.owesRest(r.ScopeOf(place), extra) && r.View.Healthy(place) &&
+		!r.View.HasMixedVersions()
+}
+
+// owesRest reports whether the terminators in s have been left alone for longer than reactions take, and some extra
+// time. An obstacle can have new effects at any time.
+func (r *Run) owesRest(s scope.Scope, extra sim.Duration) bool {
+	since := r.Clock.UndisturbedSince(s)
+	return r.PastReaction(since, extra) && r.PastReaction(since, extra+r.View.SlackSince(s, since))
 }
 
 // HasTakenTooLong reports whether work that began at a time has taken longer than converging does without faults.
@@ -66,23 +56,17 @@ func (r *Run) GetsNoAnswer(place int32) bool {
 // RouterPastDeadline is like PastDeadline, for what a router does about no particular terminator. An event that has
 // reached any of its terminators can explain that.
 func (r *Run) RouterPastDeadline(router sim.NodeID) bool {
-	isPast := func(event sim.Time) bool {
-		return r.pastWork(event, bound.OneByOne(&r.Config.Params, r.View.NumPlaces()))
-	}
-	if !isPast(r.owesRestSince(scope.Scope{Router: router})) || !isPast(r.lastReached[router]) {
+	whole, extra := scope.Scope{Router: router}, bound.OneByOne(&r.Config.Params, r.View.NumPlaces())
+	isPast := func(event sim.Time) bool { return r.PastReaction(event, extra+r.View.SlackSince(whole, event)) }
+	if !r.owesRest(whole, extra) || !isPast(r.lastReached[router]) {
 		return false
 	}
 	for i := range r.View.of.Places {
 		if r.View.of.Places[i].Router == router {
-			r.lastReached[router] = max(r.lastReached[router], r.owesRestSince(r.ScopeOf(int32(i))))
+			r.lastReached[router] = max(r.lastReached[router], r.Clock.of.LastRestart(r.ScopeOf(int32(i))))
 		}
 	}
 	return isPast(r.lastReached[router]) && !r.View.HasMixedVersions()
-}
-
-// pastWork is PastReaction, without the time that the log has spent on needed entries since the event.
-func (r *Run) pastWork(event sim.Time, extra sim.Duration) bool {
-	return r.PastReaction(event, extra) && r.PastReaction(event, extra+r.View.of.LogWorkSince(event))
 }
 
 // PastReaction reports whether the time that Reaction allows after an outside event, and some extra time, has passed.

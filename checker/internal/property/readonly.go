@@ -25,7 +25,6 @@ type queries interface {
 	DisturbedAt(ctl sim.NodeID) sim.Time
 	Hangs(node sim.NodeID) bool
 	HasMixedVersions() bool
-	IsSlowed(node sim.NodeID) bool
 	Late(s model.ServiceID) []view.Outage
 	LongestFailedCalls() view.FailedCalls
 	LongestUnservedCalls() view.FailedCalls

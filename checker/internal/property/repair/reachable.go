@@ -37,11 +37,11 @@ func (*reachable) Name() string { return "reachable" }
 
 // Follow remembers late gossip, so that an outage which it ends can be blamed on it.
 func (x *reachable) Follow(r *property.Run, e *property.Event) {
-	const maxInFlight = 10 * sim.Second
 	if e.Kind != property.VisibilityChanging || e.Msg.Kind != model.NoteShown {
 		return
 	}
-	if i := r.View.Term(e.Msg.Term); i >= 0 && r.View.TermAt(i).Live && r.Now().Sub(r.View.TermAt(i).Since) > maxInFlight {
+	i := r.View.Term(e.Msg.Term)
+	if i >= 0 && r.View.TermAt(i).Live && r.Now().Sub(r.View.TermAt(i).Since) > clock.GossipInFlight {
 		if x.overdue == nil {
 			x.overdue = map[appearance]bool{}
 		}

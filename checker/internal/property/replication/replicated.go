@@ -158,9 +158,6 @@ func (x *replicated) Lapses(r *property.Run, yield func(liveness.Lapse)) {
 		ctl := &r.Members.List[i]
 		if since := x.laggingSince(ctl, r.View.LogIndex()); since != sim.Never && isLive(r, ctl) {
 			earned := since.Add(r.View.TimeToCatchUp(ctl.Node))
-			if r.View.IsSlowed(ctl.Node) { // It owes the next entry, however many are left.
-				earned = sim.Never
-			}
 			since = max(since, min(earned, ctl.Advanced))
 			yield(liveness.At(0, ctl.Node, liveness.Behind, since))
 		}

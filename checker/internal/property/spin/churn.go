@@ -39,7 +39,8 @@ func (x *churn) recordDelete(r *property.Run, place int32) {
 
 // mayGoOn reports whether the deletes are more than one outside event usually causes, and have not clearly ended.
 func (s deleteSeries) mayGoOn(now sim.Time) bool {
-	return s.count > cyclesToProveBusy && now.Sub(s.last) <= 2*s.longestGap
+	const usual = 3
+	return s.count > usual && now.Sub(s.last) <= 2*s.longestGap
 }
 
 // verdict returns an unknown verdict if the run has ended too early to tell whether one of the places spins.

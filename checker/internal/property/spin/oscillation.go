@@ -18,8 +18,7 @@ func New() (cycles, departures property.Property) {
 
 // How many cycles in a row prove a spin. It takes one more if a timer that may be a ticker took part in one of them.
 const (
-	cyclesToProveQuiet  = 2 // after the last outside event that reaches the terminator
-	cyclesToProveBusy   = 3 // between any two such events
+	cyclesToProveQuiet  = 2 // without an outside event that reaches the terminator
 	cyclesToProveAcross = 4 // with such events among them
 )
 
@@ -54,12 +53,10 @@ func (x *noSpin) HasWitness() bool { return x.isProven }
 
 // spinState tracks a place whose row has been undone at least once because it was created.
 type spinState struct {
-	inPhase cycleCount // the cycles in a row in one quiet phase
-	phase   uint64     // the event that began that phase
-	// phaseEpisode is the worst episode of that phase that has ended, and that is proven if the phase is the last.
-	phaseEpisode episode
-	across       cycleCount   // the cycles that no event explains, since a row last survived
-	longestLife  sim.Duration // of the rows that have undone themselves since a row last survived
+	inPhase     cycleCount   // the cycles in a row in one quiet phase
+	phase       uint64       // the event that began that phase
+	across      cycleCount   // the cycles that no event explains, since a row last survived
+	longestLife sim.Duration // of the rows that have undone themselves since a row last survived
 
 	lastCycleEnd uint64       // step in which the newest cycle ended
 	lastDecision uint64       // step with the decision to delete the row
@@ -178,7 +175,7 @@ func (x *noSpin) endCycle(r *property.Run, s sim.Stamp, t *view.Term, tooLateFor
 	state.lastCycleEnd, state.lastDecision, state.lastRow = s.Step, history.DecisionStep, t.ID
 	phase := r.PhaseOf(t.Place)
 	if state.phase != phase.Event {
-		state.phase, state.inPhase, state.phaseEpisode = phase.Event, cycleCount{}, episode{}
+		state.phase, state.inPhase = phase.Event, cycleCount{}
 	}
 	reliesOnTicker := history.ViaTicker && !tooLateForReaction
 	if tooLateForReaction || !r.Causes.DisturbedSinceCreate(t) {
@@ -189,8 +186,7 @@ func (x *noSpin) endCycle(r *property.Run, s sim.Stamp, t *view.Term, tooLateFor
 	}
 
 	provenAcross := state.across.proves(cyclesToProveAcross)
-	provenQuiet := r.Clock.Settled() && state.inPhase.proves(cyclesToProveQuiet)
-	if provenAcross || provenQuiet || state.inPhase.proves(cyclesToProveBusy) {
+	if provenAcross || state.inPhase.proves(cyclesToProveQuiet) {
 		state.current.proven, x.isProven = true, true
 	}
 	// Keep the first cycle that follows another one as the example for the explanation.
@@ -256,9 +252,6 @@ const maxInterruption = sim.Minute
 // interrupt handles a delete of row t that is no cycle. The episode is over if the row has survived. Otherwise an
 // outside event may just have been quicker than the spin, and the episode goes on if another cycle follows.
 func (p *spinState) interrupt(r *property.Run, t *view.Term) {
-	if p.inPhase.proves(cyclesToProveQuiet) && p.current.worseThan(&p.phaseEpisode) {
-		p.phaseEpisode = p.current
-	}
 	p.inPhase = cycleCount{}
 	if p.current.deletes == 0 || p.survived(r, t) {
 		p.endEpisode()
@@ -318,20 +311,12 @@ func (p *spinState) recordCreate(at sim.Time) {
 	series.lastCreate, series.lastChange = at, at
 }
 
-// worstEpisode returns the worst episode of the terminator. phaseIsLast reports whether the faults are over, and no
-// event has reached the terminator since its last cycle.
-func (p *spinState) worstEpisode(phaseIsLast bool) *episode {
-	if phaseIsLast {
-		p.current.proven = p.current.proven || p.inPhase.proves(cyclesToProveQuiet)
-		p.phaseEpisode.proven = p.phaseEpisode.deletes > 0
+// worstEpisode returns the worst episode of the terminator.
+func (p *spinState) worstEpisode() *episode {
+	if p.current.worseThan(&p.worstEnded) {
+		return &p.current
 	}
-	worst := &p.worstEnded
-	for _, e := range []*episode{&p.phaseEpisode, &p.current} {
-		if e.worseThan(worst) {
-			worst = e
-		}
-	}
-	return worst
+	return &p.worstEnded
 }
 
 // Verdict reports the worst proven spin, a terminator that is created and deleted over and over. The verdict's Rung
@@ -367,7 +352,7 @@ func (x *noSpin) worstSpin(r *property.Run, places []int32) (worst *episode, wor
 		if state == nil {
 			continue
 		}
-		spin := state.worstEpisode(r.Clock.Settled() && state.phase == r.PhaseOf(place).Event)
+		spin := state.worstEpisode()
 		if !spin.proven {
 			continue
 		}

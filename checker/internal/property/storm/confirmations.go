@@ -2,15 +2,12 @@ package storm
 
 import (
 	"gyre/checker/internal/bound"
+	"gyre/checker/internal/clock"
 	"gyre/checker/internal/history"
 	"gyre/checker/internal/property"
 	"gyre/model"
 	"gyre/sim"
 )
-
-// minConfirmationPeriod is how often a router may have each controller confirm a terminator. The reference algorithm
-// audits its terminators at about that rate.
-const minConfirmationPeriod = 10 * sim.Second
 
 // confirmations recognizes slow, idempotent traffic: a router asks again for what the controllers already have, in
 // case they have lost it. That is a cost, and no storm.
@@ -24,7 +21,7 @@ type confirmations struct {
 	reconnected map[sim.NodeID]sim.Time
 }
 
-// A confirmationPeriod counts the idempotent requests about one terminator, for minConfirmationPeriod.
+// A confirmationPeriod counts the idempotent requests about one terminator, for clock.ConfirmationPeriod.
 type confirmationPeriod struct {
 	start    sim.Time
 	requests uint64
@@ -56,7 +53,7 @@ func (x *confirmations) addTerminator(r *property.Run, key requestKey) bool {
 		return false
 	}
 	period, askedBefore := x.periods[key]
-	if !askedBefore || r.Now().Sub(period.start) >= minConfirmationPeriod {
+	if !askedBefore || r.Now().Sub(period.start) >= clock.ConfirmationPeriod {
 		// A router that has not finished its previous attempt is retrying it.
 		if i >= 0 && r.View.TermAt(i).State != model.Established &&
 			r.View.TermAt(i).Since <= max(period.start, r.Causes.Of(new(r.View.TermAt(i))).CreatedAt) {

@@ -119,7 +119,7 @@ func (x *noStorm) Follow(r *property.Run, e *property.Event) {
 	case property.GossipArrived: // Periodic gossip, which continues for ever by design, is no such event.
 		x.gossip.total, x.gossip.lastAt = x.gossip.total+1, r.Now()
 		// A router has to pass on each change of its registry. Whether that was needed is up to other properties.
-		isNews := e.Msg.Kind == model.GossipChange && r.Now().Sub(x.registryChanged[e.Peer]) <= 10*sim.Second
+		isNews := e.Msg.Kind == model.GossipChange && r.Now().Sub(x.registryChanged[e.Peer]) <= clock.GossipInFlight
 		if !isNews && r.RouterPastDeadline(e.Peer) && r.PastReaction(r.View.DisturbedAt(e.Store), 0) {
 			x.gossip.addLate(r, e, e.Peer, 1, property.NoPlace, property.NoTerm)
 		}
