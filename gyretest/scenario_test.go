@@ -270,12 +270,16 @@ func TestStepThatExplainsNothingDoesNotHideAnOutage(t *testing.T) {
 	for _, registry := range []router.Maker{nil, hosting.New} {
 		t.Chdir(t.TempDir())
 		s := gyretest.Scenario{File: file, Version: "ziti-2.1.0", Seeds: 1, Registry: registry}
-		run(t, s).expect(true, "(reachable in", "ziti-2.1.0)", "does not explain that: the reference has no such outage")
+		why := "with ziti-fixed, the same steps cause"
+		if registry != nil {
+			why = "does not explain that: the reference has no such outage"
+		}
+		run(t, s).expect(true, "(reachable in", "ziti-2.1.0)", why)
 		saved, _ := filepath.Glob("testdata/simtest/*/*.txt")
 		if len(saved) != 1 {
 			t.Fatalf("saved: %v", saved)
 		}
-		if text, _ := os.ReadFile(saved[0]); strings.Contains(string(text), "skew") {
+		if text, _ := os.ReadFile(saved[0]); registry != nil && strings.Contains(string(text), "skew") {
 			t.Errorf("the saved scenario has the step:\n%s", text)
 		}
 		run(t, s).expect(true, "saved by an earlier run")

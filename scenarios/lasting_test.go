@@ -56,7 +56,7 @@ func lastingScenario(seed sim.Seed, hasPrograms bool) *plan.Plan {
 		if len(all) > 0 {
 			faults = append(faults, slices.Repeat([][]steps.Step{all}, weight)...)
 		}
-		if len(all) > 0 && verb.Ends == "" && !verb.Quiet {
+		if len(all) > 0 && verb.Ends == "" && !verb.Quiet && verb.Usage.Verb() != "upgrade" { // A release has bugs.
 			triggers = append(triggers, all)
 		}
 	}
@@ -95,7 +95,7 @@ func (w *lateWrites) Effect(s sim.Stamp, e *sim.Effect[model.Msg]) {
 }
 
 // No run passes whose writes go on for as long as a fault lasts, unless no answer can reach the host. The correct
-// algorithms have no such writes.
+// algorithms have no such writes. Nor does a run pass that does far more harm than ziti-fixed.
 func TestNoPassingRunKeepsWriting(t *testing.T) {
 	const fewWrites = 5
 	night, _ := longtest.NightNumber()
@@ -121,6 +121,8 @@ func TestNoPassingRunKeepsWriting(t *testing.T) {
 			return fmt.Sprintf("%s oscillates: %s\n%s", a.Name, o.Why("no-spin"), p)
 		case writes.count > fewWrites && !o.Breaks("no-spin") && !isUnanswered && o.Limit == nil:
 			return fmt.Sprintf("%s passes with %d late writes:\n%s", a.Name, writes.count, p)
+		case passes(o) && isFarWorseThanFixed(t, o):
+			return fmt.Sprintf("%s passes with far more harm than ziti-fixed has, %+v:\n%s", a.Name, o.Report.Harm, p)
 		}
 		return ""
 	}) {
@@ -130,12 +132,32 @@ func TestNoPassingRunKeepsWriting(t *testing.T) {
 	}
 }
 
+// isFarWorseThanFixed reports whether a release has minutes more outage, or many more deletes, with each of some seeds.
+func isFarWorseThanFixed(t *testing.T, o *play.Outcome) bool {
+	if o.Algorithm.Name != model.Newest().Name || !exceeds(o, new(play.Outcome)) {
+		return false
+	}
+	for n := range sim.Seed(4) {
+		p := o.Plan.Clone()
+		p.Seed += n
+		if n > 0 {
+			o = runQuickly(t, p, o.Algorithm.Name)
+		}
+		if !exceeds(o, runQuickly(t, p, "ziti-fixed")) {
+			return false
+		}
+	}
+	return true
+}
+
 // Each of these loops is found by no-spin and by porcupine, however strong its fault is, and ends with all fixes.
 func TestStrongerFaultHidesNoLoop(t *testing.T) {
 	const follower = "cluster controllers=3 routers=1\nservice web on rtr1\n1s elect ctl1\n1m cut rtr1<->ctl1 for=2h\n"
 	for _, scenario := range []string{
 		"cluster controllers=1 routers=1\nsdk web via rtr1 x=3\n2m lag ctl1 by=%ds for=2h\n3m restart sdks\n",
 		follower + "2m lag ctl1 by=%ds for=2h\n3m precedence web on rtr1 to failed\n",
+		// The router deletes a terminator that has never had a row.
+		"cluster controllers=1 routers=1\n1m58s host web on rtr1\n1m59s retire web on rtr1\n1m59s lag ctl1 by=%ds for=2h\n",
 	} {
 		for _, lag := range longtest.Every(2, []int{20, 29, 31, 70, 130}) {
 			p := plantest.Parse(t, fmt.Sprintf(scenario, lag)+"settle 45m\n")
@@ -165,5 +187,16 @@ func TestRowWithAnOldKeyIsAnOutage(t *testing.T) {
 	p := plantest.Parse(t, "cluster controllers=1 routers=1\nsdk web via rtr1\n1m rekey sdk1\n5m restart sdk1\nsettle 45m\n")
 	for algorithm, isDown := range map[string]bool{"ziti-2.1.0": true, "ziti-2.1.0-S74": false} {
 		check.Equal(t, algorithm, runQuickly(t, p, algorithm).Breaks("reachable"), isDown)
+	}
+}
+
+// Each delete that times out here is written all the same, and its answer waits for half an hour behind earlier edits.
+func TestCorrectAlgorithmsOutwaitABacklog(t *testing.T) {
+	p := plantest.Parse(t, "cluster controllers=2 routers=1\nservice web on rtr1\n1s elect ctl1\n1m disconnect rtr1->ctl1\n"+
+		"2m lag ctl2 by=61s for=2h\n2m retire web on rtr1\n2m1s touch-identity rtr1 every=1s until=2m30s\nsettle 45m\n")
+	for _, algorithm := range []string{"ideal", "reference"} {
+		if o := runQuickly(t, p, algorithm); !passes(o) {
+			t.Errorf("%s violates %v: %s", algorithm, o.Violated(), o.Why("no-spin"))
+		}
 	}
 }

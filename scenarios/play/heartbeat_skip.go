@@ -141,7 +141,7 @@ func (r *runner) rerunWithHeartbeats() (*Outcome, error) {
 	}
 	// Activity that comes once, such as a late retry, still leaves an idle end for a second attempt.
 	o.forceHeartbeats, o.skipFrom = o.skipFrom > 0 || !r.skip.invalidated, r.skip.lastActivity
-	outcome, err := Run(r.plan, o)
+	outcome, err := runOnce(r.plan, o)
 	if err == nil { // A switch of the first attempt may have been the reason for the second.
 		outcome.Consulted = outcome.Consulted.Union(*r.config.Consulted)
 	}

@@ -34,6 +34,7 @@ type Options struct {
 	// Focus makes the verdicts describe what happens from this time on: see checker.Checker.Focus.
 	Focus sim.Time
 	// StopAt names a property. The run may end as soon as that is violated for certain: see Outcome.Stopped.
+	// The harm of other properties may then not be compared with that of a correct algorithm.
 	StopAt string
 	// Reconfirm continues a run that missed a deadline, up to 16 times the deadline, unless that takes far more events
 	// than the run. Digest, Events and Virtual are those at the end of the scenario. Observers see the continuation, too.
@@ -101,6 +102,8 @@ type Outcome struct {
 	Acted     model.Switches // the fixes of suspects that have acted
 	// Consulted has the bugs and fixes that some node has asked about. No other can change the events that were run.
 	Consulted model.Switches
+	// ComparedEvents are those of the further runs that have compared this one with a correct algorithm.
+	ComparedEvents uint64
 	// Stopped is set if Options.StopAt has ended the run. The verdicts on all other properties are then unknown.
 	Stopped bool
 	// Trials, if it is set, makes the reruns of Supposing, which then skip their idle ends.

@@ -26,7 +26,26 @@ import (
 // Run simulates a scenario with one algorithm and checks its properties. The outcome is immutable, and only
 // Explain, Reproduces and Watch replay the run. A violated property, an exceeded limit and a failed assertion are
 // all outcomes. An error means that the options are invalid, or name a schedule that does not fit this run.
+//
+// If the checker tolerates much harm, Run also runs the scenario with a correct algorithm, unseen by the observers.
+// Harm that this does not suffer is a violation.
 func Run(p *plan.Plan, options Options) (*Outcome, error) {
+	outcome, err := runOnce(p, options)
+	if err != nil {
+		return outcome, err
+	}
+	outcome.compareWithCorrect()
+	// Rerun with other network delays, to see how much the violation depends on timing.
+	if options.Forks > 0 && outcome.Fault == nil && len(outcome.Violated()) > 0 {
+		if err := runForks(outcome, options, options.Forks); err != nil {
+			return nil, err
+		}
+	}
+	return outcome, nil
+}
+
+// runOnce is Run without any run beside the one that was asked for.
+func runOnce(p *plan.Plan, options Options) (*Outcome, error) {
 	params := options.Algorithm.Release.Params()
 	if err := setParams(&params, model.SettingsOf(options.Algorithm.Version)); err != nil {
 		return nil, err
@@ -56,14 +75,7 @@ func Run(p *plan.Plan, options Options) (*Outcome, error) {
 	if r.skipWasUnsound() {
 		return r.rerunWithHeartbeats()
 	}
-	outcome := r.outcome()
-	// Rerun with other network delays, to see how much the violation depends on timing.
-	if options.Forks > 0 && r.fault == nil && len(outcome.Violated()) > 0 {
-		if err := runForks(outcome, options, options.Forks); err != nil {
-			return nil, err
-		}
-	}
-	return outcome, r.scheduler.mismatchError()
+	return r.outcome(), r.scheduler.mismatchError()
 }
 
 // overrideParams applies the settings of scenario p to params, and then those in set, which have the form name=value.

@@ -54,7 +54,7 @@ func (b *Budget) spend(p *plan.Plan, options play.Options) (*play.Outcome, error
 	}
 	o, err := b.run(p, options)
 	if err == nil {
-		b.Left -= min(b.Left, o.Events)
+		b.Left -= min(b.Left, o.Events+o.ComparedEvents)
 	}
 	return o, err
 }

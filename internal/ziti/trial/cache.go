@@ -10,6 +10,7 @@ import (
 	"strings"
 	"sync"
 
+	"gyre/internal/zitibase/steering"
 	"gyre/model"
 	"gyre/scenarios/plan"
 	"gyre/scenarios/play"
@@ -61,7 +62,7 @@ type setup struct {
 	hasRegistry bool
 	hasBugs     bool // the checker then waits longer before it ends an idle run
 
-	shuffle, noDigest, lean, hush bool
+	shuffle, noDigest, lean, hush, noComparison bool
 }
 
 // NewCache returns a cache whose runs are made by run.
@@ -106,7 +107,10 @@ func (c *Cache) add(e *entry) {
 
 // answers reports whether the outcome of e is also that of a request.
 func (e *entry) answers(request *entry) bool {
-	if e.setup != request.setup || e.outcome.Stopped && e.stopAt != request.stopAt || request.record && !e.record {
+	lacksComparison := !e.setup.noComparison && e.stopAt != "" &&
+		(request.stopAt == "" || steering.IsCompared(request.stopAt))
+	isPartial := (e.outcome.Stopped || lacksComparison) && e.stopAt != request.stopAt
+	if e.setup != request.setup || isPartial || request.record && !e.record {
 		return false
 	}
 	changed := difference(e.on, request.on).Union(difference(e.races, request.races))
@@ -125,6 +129,8 @@ func newEntry(p *plan.Plan, o play.Options) (e *entry, ok bool) {
 		Shuffle: o.Shuffle, Record: o.Record, NoDigest: o.NoDigest, Lean: o.Lean, Hush: o.Hush,
 		Focus: o.Focus, Settle: o.Settle,
 	}
+	noComparison := steering.Of(&o).NoComparison
+	steering.Of(&described).NoComparison = noComparison
 	if p == nil || o.Seed == nil || !reflect.DeepEqual(o, described) || p.Plays(o.Algorithm) != nil {
 		return nil, false
 	}
@@ -137,7 +143,7 @@ func newEntry(p *plan.Plan, o play.Options) (e *entry, ok bool) {
 	s := setup{
 		seed: *o.Seed, release: o.Algorithm.Release, plan: p, set: strings.Join(o.Set, "\n"),
 		cures: node.Switches().OfKind(model.MissingCure), supposed: o.Supposed, events: o.Events, focus: o.Focus,
-		settle: o.Settle, hasRegistry: hasRegistry,
+		settle: o.Settle, hasRegistry: hasRegistry, noComparison: noComparison,
 		hasBugs: !node.Switches().OfKind(model.KnownBug, model.UpstreamFix).Empty(),
 		shuffle: o.Shuffle, noDigest: o.NoDigest, lean: o.Lean, hush: o.Hush,
 	}

@@ -16,12 +16,19 @@ type Options struct {
 	After  func(World) // called after every event
 	Enough func() bool // called after every event; true ends the run; nil runs all of it
 	Panic  bool        // do not recover from a fault, so that its stack is shown
+	// NoComparison leaves out the runs with a correct algorithm. It is for runs that have limits of their own.
+	NoComparison bool
 
 	Heap   bool            // the plain heap instead of the timing wheel
 	Memory *checker.Memory // of an earlier run, which has ended; nil takes new memory
 	// LateDigest, with play.Options.NoDigest, computes a digest if most of the run is replayed to be explained. That
 	// replay takes no shortcuts.
 	LateDigest bool
+}
+
+// IsCompared reports whether the runs with a correct algorithm can show a violation of a property.
+func IsCompared(property string) bool {
+	return property == "reachable" || property == "stays-converged" || property == "no-storm"
 }
 
 // A Holder is embedded in play.Options. It has no exported field or method, so it adds nothing to the public API.

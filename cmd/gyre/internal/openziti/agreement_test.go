@@ -107,8 +107,7 @@ func TestSearchFindsTheOutageThatAStepHides(t *testing.T) {
 		t.Errorf("exit code %d, want 0 and the documented bug: %s", code, text)
 	}
 	text, code := search("ziti-1.8.0")
-	if code != command.ExitViolated || !strings.Contains(text, "without steps that hid the failure") ||
-		!strings.Contains(text, "does not explain that") {
-		t.Errorf("exit code %d, want 1 and the refutation: %s", code, text)
+	if code != command.ExitViolated || !strings.Contains(text, "with ziti-fixed, the same steps cause") {
+		t.Errorf("exit code %d, want 1 and the comparison: %s", code, text)
 	}
 }

@@ -51,8 +51,8 @@ func TestLastLineAgreesWithTheExitCode(t *testing.T) {
 			"10m cut sdk1<->controllers for=40m30s\n" + settle, "2.0.3", command.ExitOK, noReason},
 		{"events that can change places", router + "5m50s delete web on rtr1\n6m break rtr1<->leader\n" + settle, "2.1.0-pre2",
 			command.ExitInconclusive, "unknown: 2.1.0-pre2 has a race (B56, ziti#4369)"},
-		{"the same with a later edit", router + "5m50s delete web on rtr1\n6m break rtr1<->leader\n7m touch web\n" + settle, "2.1.0-pre2",
-			command.ExitOK, noReason},
+		{"the same with a later edit", router + "5m50s delete web on rtr1\n6m break rtr1<->leader\n6m40s touch web\n" + settle,
+			"2.1.0-pre2", command.ExitOK, noReason},
 		{"one of two programs that stays down", "cluster controllers=1 routers=1\nsdk web via rtr1 x=2\n5m crash sdk2\n" +
 			"settle 45m without=sdk2\n", "2.0.3", command.ExitOK, noReason},
 		{"a limit that it keeps", router + "seed 1\nset reachable-within=20s\n" + election + settle, "2.1.0-pre2", command.ExitOK, noReason},

@@ -110,7 +110,7 @@ func askEveryCommand(t *testing.T, rt *rapid.T, text string, violates []string) 
 		}
 	}
 	ask(command.ExitViolated, `web was unreachable|could not reach web|too long for web`, "run s.txt -v")
-	ask(command.ExitOK, `reachable \(deadline\) 1/1`, "matrix s.txt --seeds 1 --long")
+	ask(command.ExitOK, `reachable \((deadline|statistical)\) 1/1`, "matrix s.txt --seeds 1 --long")
 	ask(command.ExitOK, `^ziti-2.1.0 [A-Z] 5ms`, "sweep s.txt --x latency=5ms --seeds 1")
 	// A search varies the scenario that it is given, so its policy is asked directly.
 	options := play.Options{Algorithm: plantest.Algorithm(t, "ziti-2.1.0"), NoDigest: true, Lean: true, Hush: true}

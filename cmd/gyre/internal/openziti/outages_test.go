@@ -37,14 +37,29 @@ func TestReportedVersion(t *testing.T) {
 func TestPassFailsIfTheExperimentsRefuteItsExcuse(t *testing.T) {
 	inDirWithScenario(t, "cluster controllers=3 routers=1\nservice mail on rtr1\nseed 1\n8m transfer ctl1\n"+
 		"9m skew ctl1 by=1ms for=30s every=1m until=15m\n10m bind web on rtr1\n10m10s allow web on rtr1\nsettle 45m")
-	const why = `"9m skew ctl1 by=1ms for=30s (7 times)" does not explain that: the reference has no such outage`
+	const why = "with ziti-fixed, the same steps cause at most"
 	mustPrint(t, "run s.txt -a ziti-2.1.0", command.ExitViolated, why, "bug S33")
 	mustPrint(t, "run s.txt -a 2.0.3 --seeds 2", command.ExitViolated, why)
-	mustPrint(t, "run s.txt -a ziti-2.1.0 --json", command.ExitViolated, `"status":"violated"`, `"outcome":"refuted"`)
+	mustPrint(t, "run s.txt -a ziti-2.1.0 --json", command.ExitViolated, `"status":"violated"`)
 	mustPrint(t, "run s.txt -a ziti-2.1.0 --without S33", 0)
+
+	inDirWithScenario(t, "cluster controllers=1 routers=1\nservice web on rtr1\n2m lag ctl1 by=6s for=50s\n"+
+		"2m1s retire web on rtr1\nsettle 45m")
+	mustPrint(t, "run s.txt -a 2.1.0-pre4", command.ExitViolated, "goes on if the scenario then stands still")
+	mustPrint(t, "run s.txt -a 2.1.0-pre4 --json", command.ExitViolated, `"outcome":"refuted"`)
 
 	inDirWithScenario(t, "cluster controllers=3 routers=1\nservice web on rtr1\nseed 1\n5m crash rtr1 for=9m\nsettle 45m")
 	mustPrint(t, "run s.txt -a ziti-2.1.0 --json", 0, `"outcome":"stands"`, "the reference suffers too")
+}
+
+func TestFirstLineTellsOfALoopThatNoAnswerCouldEnd(t *testing.T) {
+	for length, first := range map[string]string{"9m": "loops while it gets no answers, then converges", "9s": "converges"} {
+		inDirWithScenario(t, "cluster controllers=1 routers=1\nsdk web via rtr1\nseed 1\n1m stall rtr1->sdk1 for="+length+
+			"\n61s rebind sdk1\nsettle 45m")
+		if stdout, _, code := cmdtest.Run(t, "run", "s.txt", "-a", "ziti-2.1.0"); code != 0 || !strings.HasPrefix(stdout, first) {
+			t.Errorf("a stall of %s: exit code %d:\n%s", length, code, stdout)
+		}
+	}
 }
 
 func TestPassShowsTheHarmThatItHasExcused(t *testing.T) {

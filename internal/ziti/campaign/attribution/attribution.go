@@ -11,8 +11,11 @@
 package attribution
 
 import (
+	"slices"
+
 	"gyre/checker/verdict"
 	"gyre/internal/ziti/trial"
+	"gyre/internal/zitibase/steering"
 	"gyre/model"
 	"gyre/scenarios/plan"
 	"gyre/scenarios/play"
@@ -189,9 +192,13 @@ func (e *experiment) trial(property string, r removal, n int, settle sim.Duratio
 	if e.plans[r.lifts] == nil {
 		e.plans[r.lifts] = r.lifts.apply(e.failed.Plan, e.failed.Algorithm)
 	}
-	o, _ := e.budget.Run(e.plans[r.lifts], play.Options{
+	// More harm than a correct algorithm suffers is another failure than one that a single run shows.
+	isExcess := func(v verdict.Verdict) bool {
+		return v.Problem == verdict.Excess && (v.Property == property || property == "")
+	}
+	o, _ := e.budget.Run(e.plans[r.lifts], steering.With(play.Options{
 		Algorithm: a, Seed: new(e.failed.Seed + sim.Seed(n)), StopAt: property, Settle: settle,
 		Supposed: play.Supposed{Fixed: r.switches.OfKind(model.ClientBug)}, NoDigest: true, Lean: true, Hush: true,
-	})
+	}, steering.Options{NoComparison: !slices.ContainsFunc(e.failed.Report.Verdicts, isExcess)}))
 	return o
 }

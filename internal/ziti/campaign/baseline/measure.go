@@ -6,6 +6,7 @@ import (
 	"sync"
 
 	"gyre/internal/ziti/trial"
+	"gyre/internal/zitibase/steering"
 	"gyre/model"
 	"gyre/scenarios/plan"
 	"gyre/scenarios/play"
@@ -51,10 +52,10 @@ func (d Depth) Includes(s Scenario) bool {
 }
 
 func (m Meter) run(p *plan.Plan, measure bool) (*play.Outcome, error) {
-	return m.Run(p, play.Options{
+	return m.Run(p, steering.With(play.Options{
 		Algorithm: m.Algorithm, Events: RunEvents, Measure: measure,
 		NoDigest: true, Lean: true, Hush: true, // shortcuts that make the run faster
-	})
+	}, steering.Options{NoComparison: true}))
 }
 
 // Record counts the signs of a scenario.

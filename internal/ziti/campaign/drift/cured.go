@@ -45,6 +45,7 @@ func isCured(p *plan.Plan, e plan.Expectation, run trial.RunFunc) bool {
 	side := judge.InProcess(release, run)
 	return trial.Differs(nil, func(n int) trial.Status {
 		c := compare.NewCase(p.Name, compare.Fixed, p)
+		c.StopAt = e.Property
 		// Some bugs have a window in time, which an edit may only have moved.
 		c.Seed, c.Spread = c.Seed+sim.Seed(n), []uint64{0, 0, 10, 0, 0, 100}[n%6]
 		observed, _ := side(context.Background(), []compare.Case{c}) // Only its context can make it fail.

@@ -19,7 +19,10 @@ func TestOnlyAFixCuresARecordedBug(t *testing.T) {
 		edit func(*plan.Plan, *play.Options)
 	}{
 		{"", func(p *plan.Plan, _ *play.Options) { p.Seed += 5000 }},
-		{"", func(_ *plan.Plan, o *play.Options) { // This moves the window of S09.
+		{"", func(p *plan.Plan, o *play.Options) { // This moves the window of S09.
+			if !strings.HasPrefix(p.Name, "S09") {
+				return
+			}
 			o.Registry = func(r model.Release, env hosting.Env) hosting.Registry {
 				env.Params().SettleCheck = 503 * sim.Millisecond
 				return hosting.New(r, env)

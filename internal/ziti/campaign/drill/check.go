@@ -11,6 +11,7 @@ import (
 	"gyre/internal/display"
 	"gyre/internal/ziti/traits"
 	"gyre/internal/ziti/trial"
+	"gyre/internal/zitibase/steering"
 	"gyre/model"
 	"gyre/scenarios/plan"
 	"gyre/scenarios/play"
@@ -72,10 +73,10 @@ func (d *Drill) observe(
 ) (*play.Outcome, *watch, error) {
 	w := &watch{}
 	w.Restart()
-	o, err := run(UpgradingTo(p, a.Release), play.Options{
+	o, err := run(UpgradingTo(p, a.Release), steering.With(play.Options{
 		Algorithm: a, Seed: &seed, Observers: []sim.Observer[model.Msg]{w}, Events: MaxEvents + d.eventsOfRedials(a, p),
 		NoDigest: true, Lean: true, Hush: true, // shortcuts that make the run faster
-	})
+	}, steering.Options{NoComparison: true}))
 	if err == nil {
 		w.dropConfirmations(o.Report.Confirmations)
 		// If the operator has given up an allow, the router is right to keep asking.

@@ -1,7 +1,8 @@
 // Package excuse tests by experiment whether the steps of a scenario really excuse the harm in a run.
 //
-// The checks forgive harm if a step was near it, in time and in scope. That is quick, but only a guess. So for each
-// great harm that they forgive, [Test] asks two questions:
+// The checks forgive harm if a step was near it, in time and in scope, and ziti-fixed suffers it too. That misses a
+// mistake which ziti-fixed shares, and one of a user's registry. So for each great harm that they forgive, [Test] asks
+// two questions:
 //
 //  1. Does a correct algorithm suffer too? If so, the excuse stands.
 //  2. Are the steps needed for the harm? If the harm goes without them, the excuse stands.
@@ -28,6 +29,7 @@ import (
 
 	"gyre/internal/cli"
 	"gyre/internal/ziti/trial"
+	"gyre/internal/zitibase/steering"
 	"gyre/model"
 	"gyre/scenarios/plan"
 	"gyre/scenarios/play"
@@ -148,10 +150,11 @@ type rerun struct {
 func newExperiments(o *play.Outcome, options play.Options, run trial.RunFunc) *experiments {
 	p := o.Plan.Clone()
 	p.Seed, p.Expect = o.Seed, nil
-	return &experiments{original: o, whole: p, plan: p, next: run, made: map[string]rerun{}, options: play.Options{
-		Algorithm: o.Algorithm, Registry: options.Registry, Set: options.Set, Supposed: options.Supposed,
-		Shuffle: options.Shuffle, Events: options.Events, Focus: options.Focus, NoDigest: true, Lean: true, Hush: true,
-	}}
+	return &experiments{original: o, whole: p, plan: p, next: run, made: map[string]rerun{}, options: steering.With(
+		play.Options{
+			Algorithm: o.Algorithm, Registry: options.Registry, Set: options.Set, Supposed: options.Supposed,
+			Shuffle: options.Shuffle, Events: options.Events, Focus: options.Focus, NoDigest: true, Lean: true, Hush: true,
+		}, steering.Options{NoComparison: true})}
 }
 
 // endWith makes the reruns end with the last of the harms.

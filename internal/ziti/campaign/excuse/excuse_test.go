@@ -12,6 +12,7 @@ import (
 	"gyre/internal/ziti/campaign/excuse"
 	"gyre/internal/ziti/testkit/plantest"
 	"gyre/internal/ziti/trial"
+	"gyre/internal/zitibase/steering"
 	"gyre/scenarios/plan"
 	"gyre/scenarios/play"
 )
@@ -45,10 +46,11 @@ func test(t *testing.T, p *plan.Plan, algorithm string, run trial.RunFunc) *excu
 	return gravest(results(t, p, algorithm, run))
 }
 
-// results runs a scenario that has to pass, and makes the experiments.
+// results runs a scenario that has to pass by its deadlines, and makes the experiments.
 func results(t *testing.T, p *plan.Plan, algorithm string, run trial.RunFunc) []*excuse.Result {
 	t.Helper()
 	options := play.Options{Algorithm: plantest.Algorithm(t, algorithm), NoDigest: true, Lean: true, Hush: true}
+	steering.Of(&options).NoComparison = true
 	o, err := play.Run(p, options)
 	check.Must(t, err)
 	if o.Violated() != nil {

@@ -1,7 +1,6 @@
 package excuse
 
 import (
-	"cmp"
 	"fmt"
 	"slices"
 
@@ -45,9 +44,9 @@ func harmsOf(o *play.Outcome) (all []harm) {
 			all = append(all, outage(long))
 		}
 	}
-	for _, r := range o.Report.Harm.Unprompted {
-		if r.Count >= manyRecreations {
-			all = append(all, recreations(r))
+	for _, w := range o.Report.Harm.Writes {
+		if len(w.UnpromptedDeletes) >= manyRecreations {
+			all = append(all, recreations{w.Subject, uint64(len(w.UnpromptedDeletes))})
 		}
 	}
 	return slices.DeleteFunc(all, func(h harm) bool { return h.violatedBy(o) != "" })
@@ -60,12 +59,8 @@ func (h outage) length() sim.Duration { return h.To.Sub(h.From) }
 
 // in returns the outages of the same service in another run that overlap h, without what follows its end.
 func (h outage) in(o *play.Outcome) (overlapping []outage) {
-	all := o.Report.Harm.LongOutages
-	i, _ := slices.BinarySearchFunc(all, h.Service, func(x checker.LongOutage, s model.ServiceID) int {
-		return cmp.Compare(x.Service, s)
-	})
-	for ; i < len(all) && all[i].Service == h.Service && all[i].From < h.To; i++ {
-		if other := outage(all[i]); other.To > h.From {
+	for _, long := range o.Report.Harm.OutagesOf(h.Service) {
+		if other := outage(long); other.From < h.To && other.To > h.From {
 			other.To = min(other.To, h.To)
 			overlapping = append(overlapping, other)
 		}
@@ -129,7 +124,10 @@ func (h outage) describe(names *model.Names) (what, spared, subject string) {
 }
 
 // recreations is the harm of a wanted terminator that is deleted again and again.
-type recreations checker.Recreations
+type recreations struct {
+	verdict.Subject
+	Count uint64
+}
 
 func (h recreations) isOf(s verdict.Subject) bool {
 	return s.Router == h.Router && s.Service == h.Service
@@ -137,9 +135,9 @@ func (h recreations) isOf(s verdict.Subject) bool {
 
 // in returns how often a terminator of the same service and router is recreated in another run, at most.
 func (h recreations) in(o *play.Outcome) (count uint64) {
-	for _, r := range o.Report.Harm.Unprompted {
+	for _, r := range o.Report.Harm.Writes {
 		if h.isOf(r.Subject) {
-			count = max(count, r.Count)
+			count = max(count, uint64(len(r.UnpromptedDeletes)))
 		}
 	}
 	return count

@@ -5,8 +5,8 @@ import (
 	"slices"
 
 	"gyre/internal/display"
+	"gyre/model"
 	"gyre/scenarios/plan"
-	"gyre/scenarios/play"
 	"gyre/sim"
 )
 
@@ -27,7 +27,8 @@ func (x *experiments) testLoops() (results []*Result) {
 			continue
 		}
 		isTested[lastSteps] = true
-		what := fmt.Sprintf("%s was written %d times in a row from %s on", play.Subject(o.Names, loop.Subject), loop.Writes,
+		what := fmt.Sprintf("%s on %s was written %d times in a row from %s on",
+			o.Names.Name(model.ClassService, uint64(loop.Service)), o.Names.Name(sim.Nodes, uint64(loop.Router)), loop.Writes,
 			display.Time(loop.From.Sub(0)/sim.Second*sim.Second))
 		longer := x.run("still "+lastSteps, func() *plan.Plan { return still }, x.options)
 		if longer == nil || !longer.Breaks("no-spin") {

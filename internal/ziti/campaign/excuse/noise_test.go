@@ -104,7 +104,9 @@ func hasSameHarm(h, original *checker.Harm) bool {
 	isAbout := func(n, want int64) bool { return n >= want*3/4 && n <= want*4/3 }
 	if original.Recreations >= 10 { // Edits may take the place of a spin, and do as many recreations.
 		return isAbout(int64(h.Recreations), int64(original.Recreations)) &&
-			slices.ContainsFunc(h.Unprompted, func(r checker.Recreations) bool { return r.Count >= h.Recreations*3/4 })
+			slices.ContainsFunc(h.Writes, func(w checker.Writes) bool {
+				return uint64(len(w.UnpromptedDeletes)) >= h.Recreations*3/4
+			})
 	}
 	want := slices.MaxFunc(original.LongOutages, func(a, b checker.LongOutage) int { return cmp.Compare(a.Length(), b.Length()) })
 	return slices.ContainsFunc(h.LongOutages, func(o checker.LongOutage) bool {

@@ -9,6 +9,7 @@ import (
 	"strings"
 	"sync"
 
+	"gyre/checker/verdict"
 	"gyre/internal/campaign"
 	"gyre/internal/cli"
 	"gyre/internal/ziti/campaign/baseline"
@@ -359,13 +360,13 @@ func (w *watch) groupsOf(c *Config, seed sim.Seed, p *plan.Plan) []baseline.Grou
 }
 
 // signs returns what the run of the seed with an algorithm has in a group: the properties that it violates and, in a
-// generated scenario, the documented bugs that these are attributed to.
+// generated scenario, the documented bugs that these are attributed to. Only what one run shows counts.
 func (r *seedRecord) signs(algorithm string, g baseline.Group) (signs []string) {
 	if g.Scenario != "" && r.Events > baseline.RunEvents { // The recording would have cut the run short.
 		return nil
 	}
 	for _, v := range r.Violations {
-		if v.Algorithm != algorithm || v.Extra != "" {
+		if v.Algorithm != algorithm || v.Extra != "" || v.Rung == verdict.Statistical.String() {
 			continue
 		}
 		signs = append(signs, v.Property)

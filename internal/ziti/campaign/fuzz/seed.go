@@ -149,7 +149,7 @@ func (c *Config) runAlgorithm(p *plan.Plan, a model.Algorithm, seed sim.Seed) (*
 		// only for a failure that is saved.
 		NoDigest: !run.repeated,
 	}
-	steering.Of(&options).LateDigest = c.Corpus != ""
+	steering.Of(&options).LateDigest, steering.Of(&options).NoComparison = c.Corpus != "", c.onlyRates
 	coverageObserver := survey.NewScout(p)
 	watched := options
 	watched.Observers = []sim.Observer[model.Msg]{coverageObserver}

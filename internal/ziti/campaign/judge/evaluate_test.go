@@ -13,6 +13,7 @@ import (
 	"gyre/internal/ziti/campaign/judge"
 	"gyre/internal/ziti/testkit/plantest"
 	"gyre/internal/ziti/trial"
+	"gyre/internal/zitibase/steering"
 	"gyre/model"
 	"gyre/model/hosting"
 	"gyre/scenarios/plan"
@@ -44,10 +45,15 @@ func TestOnlyAGeneratedScenarioGetsMoreTime(t *testing.T) {
 	}
 }
 
+// uncompared returns options with which only an experiment shows the outage of clockSteps, as if ziti-fixed had it too.
+func uncompared(t *testing.T) play.Options {
+	return steering.With(quickly(t, "ziti-2.1.0"), steering.Options{NoComparison: true})
+}
+
 func TestOneEvidenceServesEveryPolicy(t *testing.T) {
 	runs := 0
 	e, err := judge.Evaluate(t.Context(), judge.Case{
-		Plan: plantest.Parse(t, clockSteps(t)), Options: quickly(t, "ziti-2.1.0"),
+		Plan: plantest.Parse(t, clockSteps(t)), Options: uncompared(t),
 		Run: func(p *plan.Plan, o play.Options) (*play.Outcome, error) { runs++; return play.Run(p, o) },
 	})
 	check.Must(t, err)
@@ -74,7 +80,7 @@ func TestExperimentThatIsCutShortLeavesNoVerdictExceptInASearch(t *testing.T) {
 	for use, isOwed := range map[judge.Use]bool{judge.Run: true, judge.Replay: true, judge.Search: false} {
 		p := plantest.Parse(t, clockSteps(t))
 		d, err := judge.Policy{Use: use}.Judge(t.Context(), judge.Case{
-			Plan: p, Options: quickly(t, "ziti-2.1.0"),
+			Plan: p, Options: uncompared(t),
 			Run: func(other *plan.Plan, o play.Options) (*play.Outcome, error) {
 				if other != p {
 					return nil, trial.ErrExhausted

@@ -13,6 +13,7 @@ import (
 	"gyre/internal/ziti/campaign/compare"
 	"gyre/internal/ziti/campaign/drill"
 	"gyre/internal/ziti/trial"
+	"gyre/internal/zitibase/steering"
 	"gyre/model"
 	"gyre/scenarios/plan"
 	"gyre/scenarios/play"
@@ -57,6 +58,7 @@ func (r *runner) run(p *plan.Plan, o play.Options) (*play.Outcome, error) {
 	o.Events, o.Set = r.Events, p.SettingsFor(o.Algorithm.Version)
 	if r.first == nil {
 		o.Measure = r.StopAt == ""
+		steering.Of(&o).NoComparison = r.Bare || r.StopAt != "" && !steering.IsCompared(r.StopAt)
 	}
 	out, err := r.next(p, o)
 	if err == nil {

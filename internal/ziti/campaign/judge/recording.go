@@ -3,12 +3,14 @@ package judge
 import (
 	"context"
 	"slices"
+	"strings"
 
 	"gyre/checker/verdict"
 	"gyre/internal/campaign"
 	"gyre/internal/cli"
 	"gyre/internal/ziti/campaign/attribution"
 	"gyre/internal/ziti/trial"
+	"gyre/internal/zitibase/steering"
 	"gyre/model"
 	"gyre/scenarios/corpusfile"
 	"gyre/scenarios/play"
@@ -59,14 +61,16 @@ func Reproduce(ctx context.Context, e *corpusfile.Entry, run trial.RunFunc) *pla
 	for n := 0; n < recordingSeeds && (n <= SeedsAround || events < recordingEvents) && ctx.Err() == nil; n++ {
 		p := e.Plan.Clone()
 		p.Seed += sim.Seed(n)
-		o, err := run(p, play.Options{Algorithm: a, NoDigest: true, Lean: true, Hush: true})
+		options := play.Options{Algorithm: a, NoDigest: true, Lean: true, Hush: true}
+		steering.Of(&options).NoComparison = !strings.HasPrefix(e.Bucket().Class, verdict.Excess)
+		o, err := run(p, options)
 		if err != nil {
 			return nil
 		}
 		if play.Reproduces(o, e.Bucket()) {
 			return o
 		}
-		events += o.Events
+		events += o.Events + o.ComparedEvents
 	}
 	return nil
 }

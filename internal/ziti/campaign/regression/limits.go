@@ -16,6 +16,7 @@ import (
 	"gyre/internal/ziti/campaign/drill"
 	"gyre/internal/ziti/campaign/judge"
 	"gyre/internal/ziti/trial"
+	"gyre/internal/zitibase/steering"
 	"gyre/model"
 	"gyre/scenarios/corpusfile"
 	"gyre/scenarios/plan"
@@ -194,10 +195,10 @@ func (l limits) runOnce(p *plan.Plan, seed sim.Seed, a model.Algorithm, run tria
 	if cost != nil {
 		usual[cost.Name] = l.usual
 	}
-	o, err := run(p, play.Options{
+	o, err := run(p, steering.With(play.Options{
 		Algorithm: a, Seed: &seed, Events: uint64(l.events), Measure: cost != nil,
 		NoDigest: true, Lean: true, Hush: true, // as when the baseline was recorded
-	})
+	}, steering.Options{NoComparison: true}))
 	if err != nil {
 		return Result{}, err
 	}

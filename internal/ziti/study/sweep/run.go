@@ -220,7 +220,7 @@ type legendEntry struct {
 func legendEntries() []legendEntry {
 	return []legendEntry{
 		{verdict.Spins, cli.BoldRed, "spin", "spins: creates and deletes over and over"},
-		{verdict.Storms, cli.BoldMagenta, "storm", "storms: repeats refused requests"},
+		{verdict.Storms, cli.BoldMagenta, "storm", "storms: repeats requests in vain"},
 		{verdict.Behind, cli.Yellow, "behind", "stays behind: terminators are missing, left over or wrong"},
 		{verdict.Unreachable, cli.BoldYellow, "dark", "clients cannot reach a service"},
 		{verdict.Other, cli.Cyan, "other", "violates something else"},
