@@ -10,6 +10,7 @@ import (
 
 	"gyre/internal/campaign"
 	"gyre/internal/cli"
+	"gyre/internal/testkit/longtest"
 	"gyre/internal/ziti/campaign/baseline"
 	"gyre/internal/ziti/campaign/corpus"
 	"gyre/internal/ziti/campaign/explanation"
@@ -58,8 +59,9 @@ const sampleSeeds = 32
 //	go test ./scenarios -run TestSeeds -gyre.seed=1 -gyre.seeds=200   # a range, and all fixed scenarios
 //	go test ./scenarios -run TestSeeds -gyre.algorithm=1.2.2          # another version
 //
-// The sample spends most of its time on the drills and the other fixed scenarios of the baseline, which catch far more
-// mistakes in a second than generated scenarios do. It ends at the first failure.
+// After an edit of the model, and before a merge, the sample spends most of its time on the drills and the other fixed
+// scenarios of the baseline. They catch far more mistakes in a second than generated scenarios do. It ends at the first
+// failure.
 func TestSeeds(t *testing.T) {
 	if a, ok := chosenAlgorithm(t); ok {
 		searchVersion(t, a)
@@ -81,6 +83,9 @@ func TestSeeds(t *testing.T) {
 	switch {
 	case c.Count == 0 && *firstSeed == "":
 		c.Count, c.Depth, c.StopFirst = sampleSeeds, baseline.Brief, true
+		if guilty.IsUnedited(b) && !longtest.On() {
+			c.Depth = baseline.None
+		}
 	case c.Count <= 1:
 		c.Count, c.Depth = 1, baseline.None
 	}

@@ -13,8 +13,10 @@ import (
 	"gyre/internal/cli"
 	"gyre/internal/finding"
 	"gyre/internal/shard"
+	"gyre/internal/ziti/campaign/baseline"
 	"gyre/internal/ziti/campaign/corpus"
 	"gyre/internal/ziti/campaign/fuzz"
+	"gyre/internal/ziti/campaign/guilty"
 	"gyre/internal/ziti/campaign/small"
 	"gyre/model"
 	"gyre/scenarios/plan"
@@ -64,6 +66,9 @@ func (f *FuzzFlags) campaignConfig(cmd *cobra.Command) (fuzz.Config, error) {
 	err := f.parseSeedFlags(&config)
 	if err == nil {
 		config.Baseline, err = readBaseline(f.baseline, f.baselineDirs())
+	}
+	if f.baseline == "" && !cmd.Flags().Changed("base") && guilty.IsUnedited(config.Baseline) {
+		config.Depth = baseline.None
 	}
 	return config, err
 }

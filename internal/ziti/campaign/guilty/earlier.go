@@ -4,6 +4,7 @@ import (
 	"context"
 	"os"
 	"path"
+	"path/filepath"
 
 	"gyre/internal/gitbase"
 	"gyre/internal/ziti/campaign/baseline"
@@ -49,6 +50,18 @@ func OpenEarlier(ctx context.Context, ref string) (earlier judge.Base, done func
 		return nil, done
 	}
 	return base.Side, base.Close
+}
+
+// IsUnedited reports whether b is the baseline of the checkout, and the model is the one that .ci/update has last
+// checked against that. Its fixed scenarios would then only repeat that check. b may be nil.
+func IsUnedited(b *baseline.Baseline) bool {
+	root, err := checkout.Root()
+	if err != nil || b == nil || os.Getenv(baseVariable) != "" || !checkout.IsAccepted(root) {
+		return false
+	}
+	given, givenErr := os.Stat(b.Path)
+	own, ownErr := os.Stat(filepath.Join(root, corpus.Dir, baseline.FileName))
+	return givenErr == nil && ownErr == nil && os.SameFile(given, own)
 }
 
 // lastAccepted returns the last commit that has accepted a change of the model, or recorded the baseline.

@@ -35,6 +35,10 @@ func compared(r *fuzz.Result, c *fuzz.Config) string {
 	if b := r.Baseline; b != nil {
 		text := fmt.Sprintf("%s: compared %s of %s, and %s of the search", b.Path, cli.Plural(b.Runs, "run"),
 			cli.Plural(b.Scenarios, "fixed scenario"), cli.Plural(int(b.Searched), "seed"))
+		if c.Depth == baseline.None {
+			text = fmt.Sprintf("%s: compared %s of the search; the model is not edited, so the fixed scenarios were "+
+				"left out (--baseline %[1]s runs them)", b.Path, cli.Plural(int(b.Searched), "seed"))
+		}
 		if b.Missing != nil {
 			text += "; it lacks " + cli.Printable(cli.Few(b.Missing)) + " (gyre corpus baseline --missing adds them)"
 		}
