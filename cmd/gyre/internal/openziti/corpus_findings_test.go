@@ -89,6 +89,7 @@ func TestFuzzRegressionIsNewUntilAccepted(t *testing.T) {
 }
 
 func TestReplayGivesEachFileItsState(t *testing.T) {
+	longtest.BeforeMerge(t, "it searches the nearby seeds of several files")
 	t.Parallel()
 	dir := t.TempDir()
 	digest := "digest     " + strings.Repeat("0", 16) + "\n# was "

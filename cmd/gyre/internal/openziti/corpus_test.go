@@ -163,6 +163,7 @@ func TestSavedFailureWorksAsScenario(t *testing.T) {
 
 // TestReplayReportsEachResult checks the text and exit code of each result of a replay.
 func TestReplayReportsEachResult(t *testing.T) {
+	longtest.BeforeMerge(t, "it searches the nearby seeds of several files")
 	dir := t.TempDir()
 	e := entries(t)[spinFile]
 	digest := fmt.Sprintf("%016x", e.Digest)

@@ -129,6 +129,7 @@ func TestFuzzSkipsOldReleasesByDefault(t *testing.T) {
 // TestFuzzHoldsIgnoresSharedViolations: violations that another release shares in the same scenario are counted but not
 // reported.
 func TestFuzzHoldsIgnoresSharedViolations(t *testing.T) {
+	longtest.BeforeMerge(t, "it runs a campaign with two old releases")
 	t.Parallel()
 	stdout, stderr, code := cmdtest.Run(t, "fuzz", "-a", "ziti-1.0.0", "--holds", "ziti-1.1.8", "--seeds", "1..10", "--no-shrink",
 		"--strategy", "uniform", "--corpus", t.TempDir(), "-v")

@@ -11,6 +11,7 @@ import (
 	"gyre/internal/cli"
 	"gyre/internal/finding"
 	"gyre/internal/testkit/check"
+	"gyre/internal/testkit/longtest"
 	"gyre/internal/ziti/campaign/corpus"
 	"gyre/internal/ziti/testkit/plantest"
 	"gyre/model"
@@ -119,6 +120,7 @@ func changed(t *testing.T, pairs ...string) string {
 }
 
 func TestStateAndOutcomeOfAFile(t *testing.T) {
+	longtest.BeforeMerge(t, "it searches the nearby seeds of several files")
 	const top = "gyre corpus 1"
 	accepted := []string{top, "accepted: harmless\n" + top}
 	drifted := []string{"digest     ", "digest     0123456789abcdef\n# was "}

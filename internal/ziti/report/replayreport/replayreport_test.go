@@ -9,6 +9,7 @@ import (
 	"gyre/checker/verdict"
 	"gyre/internal/finding"
 	"gyre/internal/report/ci"
+	"gyre/internal/testkit/longtest"
 	"gyre/internal/ziti/campaign/corpus"
 	"gyre/internal/ziti/campaign/replay"
 	"gyre/internal/ziti/report/fuzzreport"
@@ -33,6 +34,7 @@ func TestCaseFollowsTheComparisonWithTheRecording(t *testing.T) {
 }
 
 func TestFindingThatNoFileStandsForGetsOneCase(t *testing.T) {
+	longtest.BeforeMerge(t, "it searches the nearby seeds of a file")
 	text, err := corpus.Text("../../../../corpus/ziti-1.0.0-no-spin-reconnect.trace")
 	if err != nil {
 		t.Fatal(err)

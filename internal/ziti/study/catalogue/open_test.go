@@ -60,6 +60,7 @@ func TestScenarioShowsItsOwnBugAndItsFixRemovesIt(t *testing.T) {
 }
 
 func TestDemonstrateRejectsAScenarioThatDoesNotShowTheBug(t *testing.T) {
+	longtest.BeforeMerge(t, "it tries many seeds of each scenario")
 	for _, c := range []struct{ scenarioOf, fix, shows, want string }{
 		{"S33", "S09", "reachable", "violated, and violated with the fix"},
 		{"S33", "S33", "no-spin", "holds, and holds with the fix"},
