@@ -50,7 +50,8 @@ func endOfHarm(o *play.Outcome) (end sim.Time) {
 		if v.Status != verdict.Violated {
 			continue
 		}
-		if v.Going || v.Rung == verdict.Deadline && !v.Over {
+		hasNoEnd := v.Problem == verdict.Excess && v.Length == 0 // A count of writes does not say when they have ended.
+		if v.Going || v.Rung == verdict.Deadline && !v.Over || hasNoEnd {
 			return 0
 		}
 		end = max(end, v.At.Add(v.Length+sim.Hour))
