@@ -2,8 +2,8 @@ package clock
 
 import "gyre/sim"
 
-// The allowances are all the time that the checker grants beyond what follows from the configuration and the faults in
-// force. None of them is a prediction for a run: harm that they let pass is compared with that of a correct algorithm.
+// The allowances are the time that the deadlines grant beyond what follows from the configuration and the faults in
+// force.
 const (
 	// OutageLimit is how long a service may be unreachable after an outside event. Many documented bugs are only delays.
 	OutageLimit = sim.Minute

@@ -11,9 +11,8 @@
 //  6. A limit follows from the configuration, the faults in force and the work that the scenario asks for. The few
 //     constants beyond that are the allowances of package clock.
 //
-// This is eventually stable reconciliation (Anvil, OSDI 2024) with a deadline, which makes it a safety property. No
-// deadline runs for a terminator while faults that can affect it keep changing, or prevent its repair. That harm is
-// measured, and package play compares it with that of a correct algorithm.
+// This is eventually stable reconciliation (Anvil, OSDI 2024) with a deadline, which makes it a safety property.
+// The harm that these rules tolerate is measured, and package play compares it with that of a correct algorithm.
 //
 // # When the time begins
 //
